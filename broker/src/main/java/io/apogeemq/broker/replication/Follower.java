@@ -235,11 +235,13 @@ public final class Follower implements AutoCloseable {
         }
         String lacks = "master '" + next.address() + "' lacks ";
         if (verdict == Truncation.Verdict.NO_ROOM_FOR_COPY) {
+            // A replica deletes nothing by itself, so the room would never come.
+            store.retention().followMaster(Math.min(from, link.masterStart()));
             throw new IOException(
                     lacks
                             + "'"
                             + (end - from)
-                            + "' bytes of this log, and their copy needs ten times as much free disk space");
+                            + "' bytes of this log. Make room for their copy, which needs ten times as much free disk space");
         }
         shared.clear(); // or this log would go when the master's retention has passed it
         String choice =

@@ -42,6 +42,7 @@ final class MasterLink implements AutoCloseable {
     private boolean isSynchronous;
     private boolean takesProof;
     private boolean asksToDiscard;
+    private long masterStart;
     private byte[] masterEpochs; // from its last answer
     private volatile Link link; // null: not connected
 
@@ -129,7 +130,9 @@ final class MasterLink implements AutoCloseable {
                     "broker '" + master.address() + "' can't have a standby: upgrade it");
         }
         if (!isMasterOurs) {
-            return new PeerMaster(calls, master.address(), end).compare(marks, isAtEnd);
+            var answer = new PeerMaster(calls, master.address(), end).compare(marks, isAtEnd);
+            masterStart = answer.logStart();
+            return answer;
         }
         if (!response.isSuccess()) {
             throw new IOException(
@@ -138,9 +141,15 @@ final class MasterLink implements AutoCloseable {
         masterEpochs = response.body();
         AttachReplicaResponseHeader answer = AttachReplicaResponseHeader.read(response.fields());
         isSynchronous = answer.isSynchronous() || epochs.isPresent();
+        masterStart = answer.logStart();
         takesProof = answer.takesProof();
         asksToDiscard = response.fields().booleanOr(Standbys.DISCARD_FIELD, false);
         return answer;
+    }
+
+    /** The master has deleted its log below this offset. */
+    long masterStart() {
+        return masterStart;
     }
 
     /** Whether the master is a standby that has given up confirmed messages, as an operator said. */

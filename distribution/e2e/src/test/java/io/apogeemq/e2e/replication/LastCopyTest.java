@@ -76,11 +76,7 @@ class LastCopyTest extends TwoSites {
         BrokerServer a = east.start("a");
         BrokerServer b = west.start("b", standby());
         send(east, 10);
-        try (Producer producer = new Traffic(east.nameServers()).producer()) {
-            while (status(a).logEnd() < BrokerGroup.LOG_FILE_BYTES) {
-                producer.send(Message.builder("Large").body(noise()).build());
-            }
-        }
+        fillFirstFile(a);
         send(east, 20);
         awaitCopied(a, b);
         east.stop("a");
@@ -207,6 +203,25 @@ class LastCopyTest extends TwoSites {
         east.disk("a").fillTo(10);
         until(() -> east.status(former).state().equals("following"));
         assertContains(sent.get(14), truncated("east/a"));
+    }
+
+    @Test
+    void aFullReplicaMakesRoomForItsTailByDeletingWhatItsMasterHasDeleted() {
+        BrokerServer a = east.start("a");
+        BrokerServer slave = east.startSlave("b", 1);
+        fillFirstFile(a);
+        send(east, 10);
+        until(() -> east.messages(slave, "Orders", QUEUES) == 10);
+        east.stop("b");
+        send(east, 5);
+        east.stop("a");
+        passByRetention(east.start("b", "fileReservedTime=0"));
+        east.disk("a").fillTo(100);
+
+        BrokerServer former = east.startSlave("a", 1);
+
+        until(() -> !east.rows(former).get("commitLogMinOffset").equals("0"));
+        assertEquals(15, east.messages(former, "Orders", QUEUES));
     }
 
     private Path store(String member) {

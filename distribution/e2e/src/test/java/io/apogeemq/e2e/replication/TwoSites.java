@@ -51,13 +51,17 @@ abstract class TwoSites {
         east.close();
     }
 
-    /** Has the active master delete its first log file. */
-    void passByRetention(BrokerServer a) {
+    void fillFirstFile(BrokerServer a) {
         try (Producer producer = new Traffic(east.nameServers()).producer()) {
             while (status(a).logEnd() < BrokerGroup.LOG_FILE_BYTES) {
                 producer.send(Message.builder("Large").body(noise()).build());
             }
         }
+    }
+
+    /** Has the active master delete its first log file. */
+    void passByRetention(BrokerServer a) {
+        fillFirstFile(a);
         until(
                 () -> {
                     admin.cluster().deleteExpiredLog(a.address());
