@@ -399,7 +399,7 @@ public final class BrokerServer implements AutoCloseable {
                 }
             } else {
                 if (!wasMaster) { // or a standby would fetch back what it has truncated
-                    store.fetchFromOtherSlaves(config.with(settings).member());
+                    store.fetchFromOthers(config.with(settings).member());
                 }
                 store.applyAll();
             }
@@ -471,9 +471,8 @@ public final class BrokerServer implements AutoCloseable {
 
         @Override
         public void caughtUp() throws IOException {
-            if (isStandby) {
-                term.followedMaster().ifPresent(store.otherMembers()::metAtOtherSite);
-            } else if (!hasCaughtUp) {
+            term.masterOfOtherSite().ifPresent(store.otherMembers()::metAtOtherSite);
+            if (!isStandby && !hasCaughtUp) {
                 term.followedMaster().ifPresent(store.otherMembers()::met);
             }
             store.get().losses().settle(store.get().offsets().max());

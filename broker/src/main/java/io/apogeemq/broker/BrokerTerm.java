@@ -79,6 +79,7 @@ import java.util.concurrent.CompletableFuture;
 final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final FeatureHost host;
     private final StateFeature state;
+    private final Site site;
     private final ReplicationFeature replication;
     private final DelayFeature delays;
     private final PullFeature pulls;
@@ -140,7 +141,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var access =
                     new AccessFeature(
                             host, state, users, config.bindAddress(), this::followedMaster);
-            var site = new Site(host, state, duty);
+            site = new Site(host, state, duty);
             var fence = new SiteFence(host, site, siteChanges);
             var stats = new StatsFeature(host, state, counters);
             var topics =
@@ -251,6 +252,11 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     /** The master that a slave follows, or has tried last. */
     Optional<String> followedMaster() {
         return follower.followed();
+    }
+
+    /** The master that a standby follows, or the standby of this active site. */
+    Optional<String> masterOfOtherSite() {
+        return site.isStandby() ? followedMaster() : site.standbyMaster();
     }
 
     List<String> nameServers() {

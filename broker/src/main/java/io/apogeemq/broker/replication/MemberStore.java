@@ -198,11 +198,12 @@ public final class MemberStore implements AutoCloseable {
         }
     }
 
-    /** For a slave that an operator promotes: another one may have more of the log. */
-    public void fetchFromOtherSlaves(Config current) {
+    /** For a slave that an operator promotes: another one or the standby may have more of the log. */
+    public void fetchFromOthers(Config current) {
         try (Caller client = machine.client()) {
-            new CatchUp(config.identity().withId(0), store, machine)
-                    .run(members(current, client), Duration.ZERO);
+            CatchUp catchUp = new CatchUp(config.identity().withId(0), store, machine);
+            catchUp.run(members(current, client), Duration.ZERO);
+            otherMembers.runningStandby(client).ifPresent(catchUp::fetchFromStandby);
         }
     }
 

@@ -101,7 +101,7 @@ public final class OtherMembers implements LogCopies {
         ofThisSite.with(List.of(address));
     }
 
-    /** The same for the standby of this master, or the master that this standby follows. */
+    /** The same for the standby of this site, or the master that this standby follows. */
     public void metAtOtherSite(String address) {
         hasMetOne = true;
         ofOtherSite.with(List.of(address));

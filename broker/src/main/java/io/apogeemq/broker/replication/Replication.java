@@ -251,7 +251,7 @@ public final class Replication implements AutoCloseable {
         if (ticket != AttachReplicaResponseHeader.NO_TICKET) {
             new SharedLogMarker(identity, store).set();
             if (isStandby) {
-                standbys.remember(request.fields());
+                standbys.remember(request.fields(), header.brokerAddr());
             }
         }
         var answer =

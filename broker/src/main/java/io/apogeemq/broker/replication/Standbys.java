@@ -70,10 +70,11 @@ final class Standbys {
     }
 
     /** Call only if the logs are equal: a record would keep this master from fetching an end that it has lost. */
-    void remember(HeaderFields introduction) {
+    void remember(HeaderFields introduction, String address) {
         String listed = introduction.stringOr(NAME_SERVERS_FIELD, "");
         try {
-            site.rememberStandby(listed.isEmpty() ? List.of() : List.of(listed.split(";")));
+            site.rememberStandby(
+                    listed.isEmpty() ? List.of() : List.of(listed.split(";")), address);
         } catch (RequestRefused e) { // a full disk must not keep the standby from copying
             log.warn(
                     "the standby can't be remembered until it connects again why={}",

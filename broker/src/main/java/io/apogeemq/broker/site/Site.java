@@ -135,24 +135,29 @@ public final class Site {
     }
 
     /** Records that a standby follows this site, so that each later master knows of it. */
-    public void rememberStandby(List<String> nameServers) {
+    public void rememberStandby(List<String> nameServers, String master) {
         if (!isStandby && isActive()) {
-            recordStandby(true, nameServers);
+            recordStandby(true, nameServers, master);
         }
+    }
+
+    /** The address of the standby that has followed this site last. */
+    public Optional<String> standbyMaster() {
+        return remembered().map(StandbyTable.Row::master).filter(it -> !it.isEmpty());
     }
 
     public void forgetStandby() {
         if (expectsStandby()) {
-            recordStandby(false, List.of());
+            recordStandby(false, List.of(), "");
         }
     }
 
-    private void recordStandby(boolean isExpected, List<String> nameServers) {
+    private void recordStandby(boolean isExpected, List<String> nameServers, String master) {
         journal.change(
                 () ->
                         standby.changeTo(
                                 new StandbyTable.Row(
-                                        lastSwitch().rank(), isExpected, nameServers)));
+                                        lastSwitch().rank(), isExpected, nameServers, master)));
     }
 
     private Optional<StandbyTable.Row> remembered() {

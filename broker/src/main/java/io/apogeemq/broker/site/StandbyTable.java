@@ -17,19 +17,22 @@ import java.util.function.Consumer;
  */
 final class StandbyTable implements StateTable {
     private static final String KEY = "standby";
-    private static final Row NONE = new Row(-1, false, List.of());
+    private static final Row NONE = new Row(-1, false, List.of(), "");
 
     /**
      * @param rank of the last switch at that time; the next switch outdates the row
      * @param isExpected false if an operator has given the standby up
      * @param nameServers of its site; a standby of an earlier release names none
+     * @param master the address of its master; empty if it is given up
      */
-    record Row(long rank, boolean isExpected, List<String> nameServers) implements JsonBody {
+    record Row(long rank, boolean isExpected, List<String> nameServers, String master)
+            implements JsonBody {
         static Row read(JsonObject in) {
             return new Row(
                     in.requireLong("rank"),
                     in.booleanOr("expected", true),
-                    in.arrayOrEmpty("nameServers").toStrings());
+                    in.arrayOrEmpty("nameServers").toStrings(),
+                    in.stringOr("master", ""));
         }
 
         @Override
@@ -38,6 +41,7 @@ final class StandbyTable implements StateTable {
                     .member("rank", rank)
                     .member("expected", isExpected)
                     .strings("nameServers", nameServers)
+                    .member("master", master)
                     .endObject();
         }
     }

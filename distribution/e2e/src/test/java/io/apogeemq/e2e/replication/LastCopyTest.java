@@ -224,6 +224,32 @@ class LastCopyTest extends TwoSites {
         assertEquals(15, east.messages(former, "Orders", QUEUES));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPromotedSlaveFetchesTheAsynchronousTailFromTheStandby(boolean isInPlace)
+            throws Exception {
+        BrokerServer a = east.start("a");
+        BrokerServer b = west.start("b", standby());
+        send(east, 10);
+        awaitCopied(a, b);
+        BrokerServer slave = east.startSlave("s", 1);
+        until(() -> slave.health().isReady());
+        east.stop("s");
+        send(east, 5);
+        awaitCopied(a, b);
+        east.stop("a");
+
+        BrokerServer next = isInPlace ? east.startSlave("s", 1) : east.start("s");
+        String address = next.address();
+        east.admin("updateBrokerConfig", "-b", address, "-k", "brokerRole", "-v", "ASYNC_MASTER");
+        until(east::isRouteWritable);
+
+        assertEquals(15, east.messages(next, "Orders", QUEUES));
+        send(east, 5);
+        awaitCopied(next, b);
+        assertEquals(sent, new Traffic(east.nameServers()).consume(20));
+    }
+
     private Path store(String member) {
         return directory.resolve("east").resolve(member).resolve("data/store");
     }
