@@ -11,6 +11,7 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
+import io.apogeemq.remoting.protocol.replica.ReadLogRequestHeader;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import java.io.IOException;
 import java.time.Duration;
@@ -77,6 +78,23 @@ final class ActiveSite {
                         + address
                         + "' of the other site runs, but refuses; try again, or stop it: "
                         + refusal);
+    }
+
+    /**
+     * A name server names a master whatever its cluster is.
+     *
+     * @throws IOException if the master at this address belongs to another cluster, or does not say
+     */
+    void requireSameCluster(String address) throws IOException {
+        var calls = new BrokerCalls(host.client(), LOOKUP_TIMEOUT, host.clock());
+        var own = host.identity();
+        // Each release that has sites compares the names in this request.
+        var header = new ReadLogRequestHeader(own.clusterName(), own.brokerName(), 0, 1);
+        Response answer =
+                calls.call(address, RemotingCommand.request(RequestCode.READ_LOG, header));
+        if (answer.code() == ResponseCode.INVALID_PARAMETER) {
+            throw new IOException("'" + address + "' says: " + answer.remark());
+        }
     }
 
     /** The broker names of the cluster there, also those that are down, as far as its name servers answer. */

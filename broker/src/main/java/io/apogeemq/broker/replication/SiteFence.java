@@ -109,6 +109,7 @@ public final class SiteFence {
         }
         try {
             String address = other.master().address();
+            other.requireSameCluster(address);
             SiteStatus status =
                     SiteStatus.fromJson(other.status(address, CommandHeader.EMPTY).body());
             seen =

@@ -43,6 +43,9 @@ final class RestoredTables {
     /** Not restored: {@link #deletions} decides which count, and offsets are fitted to that. */
     private static final String DELETIONS_FILE = "topicDeletions.json";
 
+    /** Not restored either: the original may still run, and its standby is not that of a copy. */
+    private static final String STANDBY_FILE = "standby.json";
+
     private final Optional<ReplicaTables> before;
     private final ReplicaTables after;
     private final ReplicaTables base;
@@ -108,6 +111,7 @@ final class RestoredTables {
     private void writeOtherTables(Path configDir) throws IOException {
         for (Map.Entry<String, String> file : files.entrySet()) {
             if (!file.getKey().equals(DELETIONS_FILE)
+                    && !file.getKey().equals(STANDBY_FILE)
                     && !file.getKey().equals(ChainTable.FILE_NAME)) {
                 new AtomicFile(SafePath.child(configDir, file.getKey()))
                         .replace(file.getValue().getBytes(StandardCharsets.UTF_8));

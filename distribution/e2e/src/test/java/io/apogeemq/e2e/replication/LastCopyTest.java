@@ -3,7 +3,6 @@ package io.apogeemq.e2e.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.message.Message;
@@ -130,10 +129,7 @@ class LastCopyTest extends TwoSites {
         send(east, 20);
         awaitCopied(a, b);
         east.stop("a");
-        String[] words = {
-            "restore", store("restored").toString(), "--from", backups.resolve("group").toString()
-        };
-        assertEquals(0, MqStore.run(words, System.out, System.out));
+        restore(backups, store("restored"));
         String restored = east.start("restored", settings).address();
         until(
                 () ->

@@ -9,6 +9,7 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.remoting.server.TestPorts;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -172,6 +173,32 @@ class SiteMemoryTest extends TwoSites {
 
         until(() -> status(slave).isStandby());
         until(() -> east.messages(slave, "Orders", QUEUES) == 10);
+    }
+
+    @Test
+    void anotherClusterAtTheAddressOfTheOldSiteIsLeftAlone() {
+        forceWithFiveOfTen();
+
+        BrokerServer stranger = east.start("stranger", "brokerClusterName=Other");
+
+        BrokerServer b = west.member("b");
+        until(() -> west.rows(b).get("apogee.standbyMissing").contains(stranger.address()));
+        assertContains("cluster 'Other'", west.rows(b).get("apogee.standbyMissing"));
+        assertFalse(status(stranger).isStandby());
+    }
+
+    @Test
+    void aBackupThatIsRestoredElsewhereDoesNotTakeItselfForTheOldSite() {
+        awaitCopied(east.start("a"), west.start("b", standby()));
+        send(east, 5);
+        Path backups = directory.resolve("backups");
+        east.admin("backup", "-c", "Cluster", "-d", backups.toString());
+        west.admin("standbyPromote", "-c", "Cluster");
+        restore(backups, directory.resolve("drill/copy/data/store"));
+
+        try (BrokerGroup drill = new BrokerGroup(directory.resolve("drill"))) {
+            assertFalse(status(drill.start("copy")).isStandby());
+        }
     }
 
     private void forceWithFiveOfTen() {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
@@ -67,6 +68,13 @@ abstract class TwoSites {
                     admin.cluster().deleteExpiredLog(a.address());
                     return !east.rows(a).get("commitLogMinOffset").equals("0");
                 });
+    }
+
+    static void restore(Path backups, Path store) {
+        String[] words = {
+            "restore", store.toString(), "--from", backups.resolve("group").toString()
+        };
+        assertEquals(0, MqStore.run(words, System.out, System.out));
     }
 
     static byte[] noise() {
