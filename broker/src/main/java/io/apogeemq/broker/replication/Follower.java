@@ -227,7 +227,7 @@ public final class Follower implements AutoCloseable {
     private void requireAllowed(long from, Master next) throws IOException {
         long end = store.offsets().max();
         ConfirmedFile file = store.replicaLog().knownConfirmed();
-        long confirmedEnd = confirmedEnd();
+        long confirmedEnd = confirmedEnd(from);
         Truncation.Verdict verdict =
                 new Truncation(from, end, confirmedEnd, consent(next)).decide(changes::canKeep);
         if (verdict == Truncation.Verdict.ALLOWED) {
@@ -249,9 +249,11 @@ public final class Follower implements AutoCloseable {
                         ? "To keep them, stop that site and run 'mqadmin standbyPromote --force' at this one."
                                 + " 'mqadmin standbyRejoin' gives them up"
                         : "To keep them, stop that master and make this broker the master."
-                                + " To give them up, stop this broker, delete '"
-                                + file.path()
-                                + "', and start it";
+                                + " To give them up, stop this broker, "
+                                + (link.hasLost(from)
+                                        ? "move its store away"
+                                        : "delete '" + file.path() + "'")
+                                + ", and start it";
         throw new IOException(
                 lacks
                         + "confirmed messages, from offset '"
@@ -263,9 +265,9 @@ public final class Follower implements AutoCloseable {
     }
 
     /** A standby gets only confirmed bytes. The offset itself may be the end of a filler. */
-    private long confirmedEnd() {
+    private long confirmedEnd(long lackedFrom) {
         long below =
-                site.isStandby()
+                site.isStandby() || link.hasLost(lackedFrom)
                         ? store.offsets().max()
                         : store.replicaLog().knownConfirmed().offset();
         return store.replicaLog().lastRecord(below).map(RecordMark::endOffset).orElse(0L);
@@ -284,7 +286,7 @@ public final class Follower implements AutoCloseable {
             return;
         }
         // The confirmed offset is a lower bound, so all of such a tail counts.
-        if (confirmedEnd() > from || consent(next) != Truncation.Consent.NONE) {
+        if (confirmedEnd(from) > from || consent(next) != Truncation.Consent.NONE) {
             store.losses().masterLacks(from);
         }
     }

@@ -43,6 +43,7 @@ final class MasterLink implements AutoCloseable {
     private boolean takesProof;
     private boolean asksToDiscard;
     private long masterStart;
+    private long lostFrom = LostEnd.NONE;
     private byte[] masterEpochs; // from its last answer
     private volatile Link link; // null: not connected
 
@@ -143,6 +144,7 @@ final class MasterLink implements AutoCloseable {
         isSynchronous = answer.isSynchronous() || epochs.isPresent();
         masterStart = answer.logStart();
         takesProof = answer.takesProof();
+        lostFrom = response.fields().longOr(LostEnd.NAME, LostEnd.NONE);
         asksToDiscard = response.fields().booleanOr(Standbys.DISCARD_FIELD, false);
         return answer;
     }
@@ -150,6 +152,11 @@ final class MasterLink implements AutoCloseable {
     /** The master has deleted its log below this offset. */
     long masterStart() {
         return masterStart;
+    }
+
+    /** Whether an asynchronous master lacks the log from this offset on because of a restore or damage. */
+    boolean hasLost(long from) {
+        return !isSynchronous && from <= lostFrom;
     }
 
     /** Whether the master is a standby that has given up confirmed messages, as an operator said. */

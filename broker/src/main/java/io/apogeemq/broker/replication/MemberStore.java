@@ -160,8 +160,12 @@ public final class MemberStore implements AutoCloseable {
             requireNotWiped();
             return;
         }
+        long flushed = closed.flushedOffset();
         openRepaired();
         truncateLostEnd();
+        if (store.offsets().max() < flushed) {
+            new LostEnd(files, config.configDir()).note(store.offsets().max());
+        }
         if (isSynchronous && lacksNameServers && (isIncomplete || store.offsets().max() == 0)) {
             throw new MqException(
                     ErrorCategory.BUSY,

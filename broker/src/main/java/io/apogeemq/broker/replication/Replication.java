@@ -52,6 +52,7 @@ public final class Replication implements AutoCloseable {
     private final Machine machine;
     private final int epoch;
     private final boolean isSynchronous;
+    private final long lostFrom;
     private final Optional<LogEpochs> epochs;
     private final Tickets tickets;
     private final ReplicaGate gate;
@@ -79,6 +80,7 @@ public final class Replication implements AutoCloseable {
         this.epoch = leadership.epoch();
         this.epochs = epochs;
         this.isSynchronous = config.isSynchronous();
+        this.lostFrom = new LostEnd(store.smallFiles(), host.configDir()).offset();
         this.tickets = new Tickets(epochs.isPresent());
         this.inSync =
                 new InSyncSet(
@@ -267,6 +269,7 @@ public final class Replication implements AutoCloseable {
         reply.succeed(
                 out -> {
                     answer.write(out);
+                    out.put(LostEnd.NAME, lostFrom);
                     if (site.maySlavesDiscard()) {
                         out.put(Standbys.DISCARD_FIELD, true);
                     }

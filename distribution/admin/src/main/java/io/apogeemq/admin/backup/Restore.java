@@ -5,6 +5,7 @@ import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.backup.RestoreMarker;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.replication.LostEnd;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.checkpoint.QueueRegistry;
@@ -139,6 +140,7 @@ public final class Restore {
         files.createMarker(config.configDir().resolve("isSlave"));
         // A slave that still runs must not lose what is newer than the backup.
         files.createMarker(config.configDir().resolve("isReplicated"));
+        new LostEnd(files, config.configDir()).note(logEnd);
         return damagedBytes;
     }
 

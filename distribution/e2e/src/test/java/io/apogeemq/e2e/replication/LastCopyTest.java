@@ -79,9 +79,7 @@ class LastCopyTest extends TwoSites {
         send(east, 20);
         awaitCopied(a, b);
         east.stop("a");
-        Files.delete(
-                LogDamage.firstFile(store("a"))
-                        .resolveSibling(StoreLayout.segmentName(BrokerGroup.LOG_FILE_BYTES)));
+        deleteSecondFile("a");
 
         a = east.start("a", "logRepairTimeout=0");
 
@@ -244,6 +242,60 @@ class LastCopyTest extends TwoSites {
         send(east, 5);
         awaitCopied(next, b);
         assertEquals(sent, new Traffic(east.nameServers()).consume(20));
+    }
+
+    @Test
+    void anAsynchronousSlaveThatWasDownKeepsWhatARestoredMasterLacks() throws Exception {
+        east.start("a");
+        east.startSlave("b", 1);
+        send(east, 10);
+        Path backups = directory.resolve("backups");
+        east.admin("backup", "-c", "Cluster", "-d", backups.toString());
+        send(east, 20);
+        until(() -> east.messages(east.member("b"), "Orders", QUEUES) == 30);
+        east.stop("b");
+        east.stop("a");
+        restore(backups, store("restored"));
+        east.start("restored");
+        new Traffic(east.nameServers()).send(500, 1);
+
+        assertSlaveKeepsAllAndCanReplace("restored");
+    }
+
+    @Test
+    void anAsynchronousSlaveThatWasDownKeepsAFileThatItsMasterHasLost() throws Exception {
+        BrokerServer a = east.start("a");
+        east.startSlave("b", 1);
+        send(east, 10);
+        fillFirstFile(a);
+        send(east, 20);
+        until(() -> east.messages(east.member("b"), "Orders", QUEUES) == 30);
+        east.stop("b");
+        east.stop("a");
+        deleteSecondFile("a");
+        east.start("a", "logRepairTimeout=0");
+        new Traffic(east.nameServers()).send(500, 1);
+
+        assertSlaveKeepsAllAndCanReplace("a");
+    }
+
+    private void assertSlaveKeepsAllAndCanReplace(String master) throws Exception {
+        BrokerServer slave = east.startSlave("b", 1);
+        until(() -> east.status(slave).state().matches("following|.*lacks confirmed messages.*"));
+        assertEquals(30, east.messages(slave, "Orders", QUEUES));
+
+        east.stop("b");
+        east.stop(master);
+        east.start("b");
+        BrokerServer former = east.startSlave(master, 1);
+        until(() -> east.status(former).state().equals("following"));
+        assertEquals(sent, new Traffic(east.nameServers()).consume(30));
+    }
+
+    private void deleteSecondFile(String member) throws IOException {
+        Files.delete(
+                LogDamage.firstFile(store(member))
+                        .resolveSibling(StoreLayout.segmentName(BrokerGroup.LOG_FILE_BYTES)));
     }
 
     private Path store(String member) {
