@@ -246,8 +246,7 @@ public final class Follower implements AutoCloseable {
         shared.clear(); // or this log would go when the master's retention has passed it
         String choice =
                 site.isStandby()
-                        ? "To keep them, stop that site and run 'mqadmin standbyPromote --force' at this one."
-                                + " 'mqadmin standbyRejoin' gives them up"
+                        ? Standbys.CHOICE
                         : "To keep them, stop that master and make this broker the master."
                                 + " To give them up, stop this broker, "
                                 + (link.hasLost(from)

@@ -20,10 +20,13 @@ final class Rejoining {
                             + lack(compared, first, store.offsets().max())
                             + ". This site keeps its log, and copies nothing until 'mqadmin standbyRejoin'");
         }
+        if (!site.isStandby() || !compared.equals(LogComparison.foreign())) {
+            return compared;
+        }
         // A site that has taken messages on an empty disk shares no record with the other one.
-        return site.mayDiscard() && compared.equals(LogComparison.foreign())
+        return site.mayDiscard()
                 ? new Result.StartOver(first)
-                : compared;
+                : new Result.Foreign("it has none of our messages. " + Standbys.CHOICE);
     }
 
     private static String lack(Result compared, long first, long end) {

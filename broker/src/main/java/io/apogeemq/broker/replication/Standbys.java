@@ -35,6 +35,11 @@ final class Standbys {
     /** The field by which a standby tells its slaves to give up what it lacks. */
     static final String DISCARD_FIELD = "discard";
 
+    /** For messages that only the standby has. Both sites show it, so it says neither "here" nor "there". */
+    static final String CHOICE =
+            "To keep them, stop the active site and run 'mqadmin standbyPromote --force' at the standby site."
+                    + " 'mqadmin standbyRejoin' gives them up";
+
     private static final ReplicationConfig NOT_AWAITED =
             new ReplicationConfig(false, 1, 1, false, Duration.ofMinutes(1));
 

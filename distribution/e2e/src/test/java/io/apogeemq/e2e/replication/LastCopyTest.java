@@ -112,6 +112,7 @@ class LastCopyTest extends TwoSites {
         passByRetention(east.member("restored"));
 
         until(() -> following(b).state().matches("following|.*none of our messages.*"));
+        assertContains("stop the active site", following(b).state());
         east.stop("restored");
         west.admin("standbyPromote", "-b", b.address(), "--force");
         assertEquals(sent, new Traffic(west.nameServers()).consume(30));
