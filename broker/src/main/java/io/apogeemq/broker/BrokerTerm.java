@@ -40,13 +40,11 @@ import io.apogeemq.broker.reconfigure.ReconfigureFeature;
 import io.apogeemq.broker.reconfigure.RoleChange;
 import io.apogeemq.broker.registration.NamesrvRegistration;
 import io.apogeemq.broker.registration.RegistrationFeature;
+import io.apogeemq.broker.repair.RepairFeature;
 import io.apogeemq.broker.replication.FollowerFeature;
 import io.apogeemq.broker.replication.MemberStore;
-import io.apogeemq.broker.replication.RepairFeature;
 import io.apogeemq.broker.replication.Replication;
 import io.apogeemq.broker.replication.ReplicationFeature;
-import io.apogeemq.broker.replication.SiteFence;
-import io.apogeemq.broker.replication.StandbyFeature;
 import io.apogeemq.broker.replication.StoreChanges;
 import io.apogeemq.broker.retention.RetentionFeature;
 import io.apogeemq.broker.retry.RetryFeature;
@@ -54,6 +52,9 @@ import io.apogeemq.broker.send.SendFeature;
 import io.apogeemq.broker.send.SendFeature.Needs;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.broker.site.SiteChanges;
+import io.apogeemq.broker.standby.Rejoining;
+import io.apogeemq.broker.standby.SiteFence;
+import io.apogeemq.broker.standby.StandbyFeature;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.stats.StatsFeature;
@@ -156,7 +157,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var offsets = new OffsetFeature(host, state, leadership, takeover, topics, groups);
             Takeover.complete(host);
             new ElderGroupsFeature(host, state, topics, offsets);
-            var repair = new RepairFeature(host, store, stats, offsets);
+            var repair =
+                    new RepairFeature(host, store.otherMembers(), store.lender(), stats, offsets);
             replication =
                     new ReplicationFeature(
                             host, this::replicating, leadership, site, election, repair);
@@ -181,7 +183,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new GrowthFeature(core, delays);
             new QueryFeature(host, state);
             new LookupFeature(core, delays, transactions, pops, letters);
-            follower = new FollowerFeature(core, election, site, storeChanges, replication, delays);
+            var otherSite = new Rejoining(host, site);
+            follower =
+                    new FollowerFeature(
+                            core, election, site, otherSite, storeChanges, replication, delays);
             var sites =
                     new StandbyFeature(
                             core,

@@ -14,7 +14,7 @@ import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.registration.RegistrationFeature;
 import io.apogeemq.broker.replication.FollowerFeature;
-import io.apogeemq.broker.replication.StandbyFeature;
+import io.apogeemq.broker.standby.StandbyFeature;
 import io.apogeemq.broker.transaction.TransactionFeature;
 import io.apogeemq.common.config.ConfigValues;
 import java.io.UncheckedIOException;

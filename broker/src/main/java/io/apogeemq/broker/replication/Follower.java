@@ -77,6 +77,11 @@ public final class Follower implements AutoCloseable {
     public interface Lookup {
         /** Empty if there is none. */
         Optional<Master> get() throws IOException;
+
+        /** What the replica does after the logs were compared. */
+        default LogComparison.Result decide(LogComparison.Result compared) throws IOException {
+            return compared;
+        }
     }
 
     public Follower(
@@ -185,7 +190,7 @@ public final class Follower implements AutoCloseable {
         }
         LogComparison.Result compared = link.compare();
         noteLoss(compared, next);
-        LogComparison.Result result = Rejoining.decide(compared, site, store);
+        LogComparison.Result result = master.decide(compared);
         if (result instanceof LogComparison.Result.Truncate truncate) {
             requireAllowed(truncate.logEnd(), next);
             log.warn(
@@ -342,7 +347,7 @@ public final class Follower implements AutoCloseable {
         }
     }
 
-    HaStatus status() {
+    public HaStatus status() {
         LogReceiver connected = stream;
         long silence =
                 connected == null ? 0 : Duration.ofNanos(connected.silenceNanos()).toMillis();
@@ -364,12 +369,17 @@ public final class Follower implements AutoCloseable {
     }
 
     /** A standby has all that the active site confirmed before this time; 0: not known. */
-    long completeMillis() {
+    public long completeMillis() {
         return completeMillis;
     }
 
     public State state() {
         return state;
+    }
+
+    /** The address of the master from which the log comes now. */
+    public Optional<String> connectedMaster() {
+        return link().map(it -> it.master().address());
     }
 
     /** The link over which the log comes now. */

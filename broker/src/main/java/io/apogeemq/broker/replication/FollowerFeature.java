@@ -17,6 +17,7 @@ import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Roles;
+import io.apogeemq.broker.member.GroupMembers;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
@@ -38,6 +39,7 @@ public final class FollowerFeature {
             Core core,
             Optional<Election> election,
             Site site,
+            Follower.Lookup otherSite,
             StoreChanges changes,
             ReplicationFeature replication,
             DelayFeature delays) {
@@ -51,10 +53,9 @@ public final class FollowerFeature {
         } else {
             // The epochs of a standby are those of its own site's controller.
             var epochs = election.filter(it -> !site.isStandby()).map(Election::epochs);
-            var active = new ActiveSite(host, site);
             Follower.Lookup master =
                     site.isStandby()
-                            ? () -> Optional.of(active.master())
+                            ? otherSite
                             : election.map(Election::master).orElse(members::master)::get;
             var follower = new Follower(host, epochs, master, site, changes);
             var copies =
@@ -116,12 +117,12 @@ public final class FollowerFeature {
         return slave.flatMap(it -> it.follower.state().master());
     }
 
-    Optional<Follower> follower() {
+    public Optional<Follower> follower() {
         return slave.map(Slave::follower);
     }
 
     /** Whether a slave has copied the tables of a master in this term. */
-    boolean hasTables() {
+    public boolean hasTables() {
         return slave.filter(it -> it.copies.hasCopied()).isPresent();
     }
 

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.replication;
 
+import io.apogeemq.broker.member.Marks;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaResponseHeader;
 import io.apogeemq.store.replica.CommonHistory;
 import io.apogeemq.store.replica.RecordMark;
@@ -17,7 +18,7 @@ import java.util.List;
  *
  * <p>Threads: confined to one.
  */
-final class LogComparison {
+public final class LogComparison {
     private static final int PROBES = 32;
     private static final long FIRST_DISTANCE = 4096;
 
@@ -39,7 +40,7 @@ final class LogComparison {
     }
 
     /** What the replica has to do. */
-    sealed interface Result {
+    public sealed interface Result {
         /**
          * The logs are equal: follow from the end on.
          *
@@ -139,7 +140,7 @@ final class LogComparison {
                 : foreign();
     }
 
-    static Result foreign() {
+    public static Result foreign() {
         return new Result.Foreign(
                 "it has none of our messages. If the master has lost its store, make"
                         + " this slave the master. If this store is another broker's, or older than"

@@ -3,6 +3,8 @@ package io.apogeemq.broker.replication;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Master;
+import io.apogeemq.broker.member.BrokerCalls;
+import io.apogeemq.broker.member.Marks;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;

@@ -1,6 +1,9 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.member.GroupMembers;
+import io.apogeemq.broker.repair.LogLender;
+import io.apogeemq.broker.repair.OtherMembers;
 import io.apogeemq.broker.state.FetchedLog;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
@@ -76,9 +79,17 @@ public final class MemberStore implements AutoCloseable {
         this.isIncomplete = files.exists(incompleteMarker(config.configDir()));
         this.isOutdated = files.exists(outdatedMarker());
         this.isReplicated = files.exists(replicatedMarker());
+        var member =
+                new OtherMembers.Config(
+                        config.identity(),
+                        config.nameServers(),
+                        config.configDir(),
+                        config.store().commitLogFileBytes(),
+                        config.replication().isSynchronous(),
+                        config.isElected());
         this.otherMembers =
-                new OtherMembers(config, files, machine, () -> isReplicated, this::knownConfirmed);
-        this.lender = new LogLender(config.identity(), this, machine);
+                new OtherMembers(member, files, machine, () -> isReplicated, this::knownConfirmed);
+        this.lender = new LogLender(config.identity(), this::read, otherMembers, machine);
         this.layout = new StoreLayout(config.store().rootDir(), config.store().commitLogDir());
         this.repairer =
                 new Repairer(
@@ -119,7 +130,7 @@ public final class MemberStore implements AutoCloseable {
     }
 
     /** Unverified bytes of the log for another member, up to the end of their file. */
-    ByteBuffer read(long from, int maxBytes) throws IOException {
+    private ByteBuffer read(long from, int maxBytes) throws IOException {
         if (isOpen) {
             return store.repairs().read(from, maxBytes);
         }

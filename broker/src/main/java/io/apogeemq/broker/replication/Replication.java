@@ -6,6 +6,8 @@ import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.member.GroupMembers;
+import io.apogeemq.broker.member.Marks;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.code.RequestCode;
@@ -119,7 +121,7 @@ public final class Replication implements AutoCloseable {
         return inSync.held();
     }
 
-    Standbys standbys() {
+    public Standbys standbys() {
         return standbys;
     }
 
@@ -219,7 +221,7 @@ public final class Replication implements AutoCloseable {
     public void attach(RemotingCommand request, Reply reply) {
         AttachReplicaRequestHeader header = AttachReplicaRequestHeader.read(request.fields());
         boolean isStandby = request.code() == RequestCode.ATTACH_STANDBY;
-        requireSameName(identity, header.clusterName(), header.brokerName());
+        GroupMembers.requireSameName(identity, header.clusterName(), header.brokerName());
         if (isStandby) {
             standbys.admit(request.fields().requireString(Standbys.SITE_FIELD));
         } else {
@@ -276,22 +278,6 @@ public final class Replication implements AutoCloseable {
                 },
                 epochs.map(it -> it.describe(identity, store.offsets().max()).toJson())
                         .orElse(new byte[0]));
-    }
-
-    static void requireSameName(BrokerIdentity identity, String clusterName, String brokerName) {
-        if (!clusterName.equals(identity.clusterName())
-                || !brokerName.equals(identity.brokerName())) {
-            throw RequestRefused.invalid(
-                    "this is broker '"
-                            + identity.brokerName()
-                            + "' of cluster '"
-                            + identity.clusterName()
-                            + "', not '"
-                            + brokerName
-                            + "' of '"
-                            + clusterName
-                            + "'");
-        }
     }
 
     private void requireMember(AttachReplicaRequestHeader header) {

@@ -12,6 +12,8 @@ import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.member.GroupMembers;
+import io.apogeemq.broker.repair.RepairFeature;
 import io.apogeemq.broker.send.SendConfig;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.remoting.access.Permission;
@@ -56,7 +58,7 @@ public final class ReplicationFeature {
                         members::slaves);
         acks = host.onMaster(() -> newAcks(config.send));
 
-        repair.remember(host, replicas.standbys());
+        repair.remember(host, replicas.standbys()::status);
         var attach = repair.repairingFirst(replicas::attach);
         host.serve(ATTACH_REPLICA, attach, Permission.SERVER, ADMIN, ANY_ROLE);
         host.serve(ATTACH_STANDBY, attach, Permission.SERVER, ADMIN, FOLLOWED);

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threads: safe for any thread.
  */
-final class Standbys {
+public final class Standbys {
     private static final Logger log = LoggerFactory.getLogger(Standbys.class);
 
     /** There is one other site, so a new connection replaces the old one. */
@@ -36,7 +36,7 @@ final class Standbys {
     static final String DISCARD_FIELD = "discard";
 
     /** For messages that only the standby has. Both sites show it, so it says neither "here" nor "there". */
-    static final String CHOICE =
+    public static final String CHOICE =
             "To keep them, stop the active site and run 'mqadmin standbyPromote --force' at the standby site."
                     + " 'mqadmin standbyRejoin' gives them up";
 
@@ -87,7 +87,7 @@ final class Standbys {
         }
     }
 
-    static void requireOtherName(Site site, String other) {
+    public static void requireOtherName(Site site, String other) {
         if (other.equals(site.name())) {
             throw RequestRefused.invalid(
                     "both sites are named '" + other + "': set siteName on the brokers of one");
@@ -103,7 +103,7 @@ final class Standbys {
         return !site.isStandby() && leadership.isCurrent().getAsBoolean();
     }
 
-    List<SiteStatus.Standby> status() {
+    public List<SiteStatus.Standby> status() {
         return connected.status().replicas().stream()
                 .map(
                         it ->

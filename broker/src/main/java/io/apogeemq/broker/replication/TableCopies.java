@@ -4,6 +4,7 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DeliveryProgress;
 import io.apogeemq.broker.delay.TimerProgress;
 import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.member.BrokerCalls;
 import io.apogeemq.broker.offset.OffsetTable;
 import io.apogeemq.broker.state.JsonTable;
 import io.apogeemq.broker.state.StateJournal;

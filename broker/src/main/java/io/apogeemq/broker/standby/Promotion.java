@@ -1,4 +1,4 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.broker.standby;
 
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.site.Site;

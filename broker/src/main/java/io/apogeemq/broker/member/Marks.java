@@ -1,4 +1,4 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.broker.member;
 
 import io.apogeemq.store.replica.RecordMark;
 import java.nio.ByteBuffer;
@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Body of ATTACH_REPLICA: records by offset, length and checksum, 16 bytes each. */
-final class Marks {
-    static final int MAX_COUNT = 64;
+public final class Marks {
+    public static final int MAX_COUNT = 64;
     private static final int MARK_BYTES = 16;
 
     private Marks() {}
 
-    static byte[] write(List<RecordMark> marks) {
+    public static byte[] write(List<RecordMark> marks) {
         ByteBuffer out = ByteBuffer.allocate(marks.size() * MARK_BYTES);
         for (RecordMark mark : marks) {
             out.putLong(mark.physicalOffset()).putInt(mark.recordBytes()).putInt(mark.crc32());
@@ -20,7 +20,7 @@ final class Marks {
         return out.array();
     }
 
-    static List<RecordMark> read(ByteBuffer in) {
+    public static List<RecordMark> read(ByteBuffer in) {
         int count = Math.min(MAX_COUNT, in.remaining() / MARK_BYTES);
         List<RecordMark> marks = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -1,6 +1,7 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.broker.repair;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.member.GroupMembers;
 import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Workers;
@@ -22,6 +23,7 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.ConnectionOptions;
+import io.apogeemq.store.replica.CommonHistory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -53,19 +55,25 @@ public final class LogLender implements AutoCloseable {
     private static final int QUEUED_READS = 64;
 
     private final BrokerIdentity identity;
-    private final MemberStore store;
+    private final CommonHistory.Log ownLog;
+    private final OtherMembers members;
     private final Machine machine;
     private EarlyPort early; // null: the broker serves
 
-    LogLender(BrokerIdentity identity, MemberStore store, Machine machine) {
+    public LogLender(
+            BrokerIdentity identity,
+            CommonHistory.Log ownLog,
+            OtherMembers members,
+            Machine machine) {
         this.identity = identity;
-        this.store = store;
+        this.ownLog = ownLog;
+        this.members = members;
         this.machine = machine;
     }
 
     void readLog(RemotingCommand request, Reply reply) {
         var header = ReadLogRequestHeader.read(request.fields());
-        Replication.requireSameName(identity, header.clusterName(), header.brokerName());
+        GroupMembers.requireSameName(identity, header.clusterName(), header.brokerName());
         if (header.from() < 0 || header.maxBytes() <= 0) {
             throw RequestRefused.invalid(
                     "from '"
@@ -76,10 +84,10 @@ public final class LogLender implements AutoCloseable {
         }
         try {
             ByteBuffer read =
-                    store.read(header.from(), Math.min(header.maxBytes(), MAX_READ_BYTES));
+                    ownLog.read(header.from(), Math.min(header.maxBytes(), MAX_READ_BYTES));
             byte[] bytes = new byte[read.limit()];
             read.get(0, bytes);
-            reply.succeed(store.otherMembers().historyAt(header.from()), bytes);
+            reply.succeed(members.historyAt(header.from()), bytes);
         } catch (IOException e) {
             reply.fail(ResponseCode.SYSTEM_ERROR, "the log can't be read: " + e.getMessage());
         }
@@ -87,7 +95,7 @@ public final class LogLender implements AutoCloseable {
 
     /** Listens from a moment on until {@link #close}. Call while the broker's ports are closed. */
     public void open(String bindAddress, ConfigValues settings) {
-        if (early == null && store.otherMembers().mayExist()) {
+        if (early == null && members.mayExist()) {
             early = new EarlyPort(bindAddress, settings);
         }
     }

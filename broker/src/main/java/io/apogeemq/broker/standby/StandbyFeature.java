@@ -1,4 +1,4 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.broker.standby;
 
 import static io.apogeemq.broker.feature.Roles.FOLLOWED;
 import static io.apogeemq.broker.feature.Roles.MASTER;
@@ -15,6 +15,9 @@ import io.apogeemq.broker.access.AccessFeature;
 import io.apogeemq.broker.archive.ArchiveFeature;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.replication.FollowerFeature;
+import io.apogeemq.broker.replication.ReplicationFeature;
+import io.apogeemq.broker.replication.Standbys;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.broker.site.SiteChanges;
 import io.apogeemq.broker.state.Confirmations;

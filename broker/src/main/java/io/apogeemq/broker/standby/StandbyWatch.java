@@ -1,9 +1,10 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.broker.standby;
 
 import io.apogeemq.broker.access.AccessFeature;
 import io.apogeemq.broker.archive.ArchiveFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.broker.replication.Follower;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
@@ -58,15 +59,15 @@ final class StandbyWatch {
 
     /** Leaves a master that was replaced but still answers, and compares the ACL files. */
     void check() {
-        Optional<MasterLink> link = follower.link();
-        if (link.isEmpty()) {
+        Optional<String> master = follower.connectedMaster();
+        if (master.isEmpty()) {
             return;
         }
         try {
             if (!isFresh()) {
                 follower.followOnly(active.master());
             }
-            ask(link.get().master().address());
+            ask(master.get());
         } catch (IOException | RequestRefused e) {
             // The follower reports a master that does not answer.
         }
@@ -74,7 +75,7 @@ final class StandbyWatch {
 
     /** The address of the master that this standby is connected to, if it still answers. */
     Optional<String> answeringMaster() {
-        Optional<String> address = follower.link().map(it -> it.master().address());
+        Optional<String> address = follower.connectedMaster();
         try {
             if (address.isPresent()) {
                 ask(address.get());

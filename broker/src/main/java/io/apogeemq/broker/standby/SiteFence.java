@@ -1,6 +1,7 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.broker.standby;
 
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.replication.Standbys;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.broker.site.SiteChanges;
 import io.apogeemq.remoting.command.CommandHeader;

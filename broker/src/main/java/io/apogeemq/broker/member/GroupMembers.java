@@ -1,4 +1,4 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.broker.member;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.Master;
@@ -6,6 +6,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
@@ -37,10 +38,28 @@ public final class GroupMembers {
         this(identity, nameServers, new BrokerCalls(client, TIMEOUT, clock));
     }
 
-    GroupMembers(BrokerIdentity identity, List<String> nameServers, BrokerCalls calls) {
+    public GroupMembers(BrokerIdentity identity, List<String> nameServers, BrokerCalls calls) {
         this.identity = identity;
         this.nameServers = List.copyOf(nameServers);
         this.calls = calls;
+    }
+
+    /** @throws RequestRefused if a request is meant for another replica set */
+    public static void requireSameName(
+            BrokerIdentity identity, String clusterName, String brokerName) {
+        if (!clusterName.equals(identity.clusterName())
+                || !brokerName.equals(identity.brokerName())) {
+            throw RequestRefused.invalid(
+                    "this is broker '"
+                            + identity.brokerName()
+                            + "' of cluster '"
+                            + identity.clusterName()
+                            + "', not '"
+                            + brokerName
+                            + "' of '"
+                            + clusterName
+                            + "'");
+        }
     }
 
     /** Takes addresses that have changed at run time. */
@@ -68,10 +87,10 @@ public final class GroupMembers {
      * @param isAnswered whether any name server has answered
      * @param problem why one has not; empty if all have
      */
-    record Known(
+    public record Known(
             Optional<Master> master, List<String> slaves, boolean isAnswered, String problem) {}
 
-    Known ask() {
+    public Known ask() {
         Map<Long, String> members = new TreeMap<>();
         boolean isAnswered = false;
         String problem = "";

@@ -1,4 +1,4 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.broker.repair;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.io.AtomicFile;

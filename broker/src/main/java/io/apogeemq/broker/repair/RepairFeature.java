@@ -1,4 +1,4 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.broker.repair;
 
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
@@ -6,6 +6,8 @@ import static io.apogeemq.remoting.code.RequestCode.READ_LOG;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.member.GroupMembers;
+import io.apogeemq.broker.member.Marks;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.stats.StatsFeature;
@@ -14,6 +16,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaRequestHeader;
+import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.store.commitlog.DamageReports;
 import io.apogeemq.store.repair.LogRepairs;
@@ -24,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Lends the log to members whose own is damaged, keeps damage from slaves, and shows the repairs of this one. */
@@ -40,12 +44,16 @@ public final class RepairFeature {
     private final ConsumerOffsets offsets;
 
     public RepairFeature(
-            FeatureHost host, MemberStore store, StatsFeature stats, OffsetFeature offsets) {
+            FeatureHost host,
+            OtherMembers members,
+            LogLender lender,
+            StatsFeature stats,
+            OffsetFeature offsets) {
         this.identity = host.identity();
         this.repairs = host.store().repairs();
-        this.members = store.otherMembers();
+        this.members = members;
         this.offsets = offsets.committed();
-        host.serve(READ_LOG, store.lender()::readLog, Permission.SERVER, ADMIN, ANY_ROLE);
+        host.serve(READ_LOG, lender::readLog, Permission.SERVER, ADMIN, ANY_ROLE);
         host.onStart(repairs::tryAgain);
         host.every(LOOKUP_INTERVAL, "members", () -> members.lookUp(host.client()), host.admin());
         stats.addStatusRows(this::statusRows);
@@ -55,10 +63,10 @@ public final class RepairFeature {
      * Guards ATTACH_REPLICA and ATTACH_STANDBY. A slave that gets a damaged record attaches again before it accepts it, so it is enough to
      * verify the log where the slave's ends. That also keeps a slave from truncating a record that only it has intact.
      */
-    RequestProcessor repairingFirst(RequestProcessor attach) {
+    public RequestProcessor repairingFirst(RequestProcessor attach) {
         return (request, reply) -> {
             var header = AttachReplicaRequestHeader.read(request.fields());
-            Replication.requireSameName(identity, header.clusterName(), header.brokerName());
+            GroupMembers.requireSameName(identity, header.clusterName(), header.brokerName());
             boolean isStandby = request.code() == RequestCode.ATTACH_STANDBY;
             // A master that fetches the end of its log can't wait: it would have to answer the
             // repair.
@@ -89,11 +97,11 @@ public final class RepairFeature {
     }
 
     /** Keeps a standby from being forgotten while it stays connected. */
-    void remember(FeatureHost host, Standbys standbys) {
+    public void remember(FeatureHost host, Supplier<List<SiteStatus.Standby>> standbys) {
         host.every(
                 REMINDER_INTERVAL,
                 "standby-address",
-                () -> standbys.status().forEach(it -> members.metAtOtherSite(it.address())),
+                () -> standbys.get().forEach(it -> members.metAtOtherSite(it.address())),
                 host.admin());
     }
 

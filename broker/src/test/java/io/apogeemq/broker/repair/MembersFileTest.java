@@ -1,4 +1,4 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.broker.repair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.broker.member;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.Caller;
@@ -16,13 +16,13 @@ import java.util.concurrent.CompletionException;
  *
  * <p>Threads: any that may wait for the network.
  */
-final class BrokerCalls {
+public final class BrokerCalls {
     private final Caller client;
     private final Duration timeout;
     private final Clock clock;
 
     /** The other server runs, and does not accept this broker's credentials. */
-    static final class Denied extends IOException {
+    public static final class Denied extends IOException {
         private static final long serialVersionUID = 1L;
 
         private Denied(String message) {
@@ -30,7 +30,7 @@ final class BrokerCalls {
         }
     }
 
-    BrokerCalls(Caller client, Duration timeout, Clock clock) {
+    public BrokerCalls(Caller client, Duration timeout, Clock clock) {
         this.clock = clock;
         this.client = client;
         this.timeout = timeout;
@@ -40,7 +40,7 @@ final class BrokerCalls {
      * @throws IOException also if this broker lacks the permission: that must not pass for the answer
      *     that the other one has no such record, table or member
      */
-    Response call(String address, RemotingCommand request) throws IOException {
+    public Response call(String address, RemotingCommand request) throws IOException {
         Response response = await(address, request);
         boolean isUnknownThere =
                 request.code() >= RequestCode.VERIFY_STORE // the first of our own requests
@@ -70,12 +70,12 @@ final class BrokerCalls {
      *
      * @throws IOException if the broker refuses
      */
-    byte[] body(String address, int requestCode) throws IOException {
+    public byte[] body(String address, int requestCode) throws IOException {
         return body(address, requestCode, new byte[0]);
     }
 
     /** The same for a request with a body. */
-    byte[] body(String address, int requestCode, byte[] sent) throws IOException {
+    public byte[] body(String address, int requestCode, byte[] sent) throws IOException {
         Response response =
                 call(address, RemotingCommand.request(requestCode, CommandHeader.EMPTY, sent));
         if (!response.isSuccess()) {

@@ -1,7 +1,10 @@
-package io.apogeemq.broker.replication;
+package io.apogeemq.broker.repair;
 
+import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Master;
+import io.apogeemq.broker.member.BrokerCalls;
+import io.apogeemq.broker.member.GroupMembers;
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.client.Caller;
@@ -13,6 +16,7 @@ import io.apogeemq.store.repair.LogCopies;
 import io.apogeemq.store.repair.LogCopy;
 import io.apogeemq.store.replica.EpochFile;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,6 +46,15 @@ public final class OtherMembers implements LogCopies {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final ReadLogResponseHeader NO_HISTORY = new ReadLogResponseHeader(0, 0, 0);
 
+    /** The broker as it was started. */
+    public record Config(
+            BrokerIdentity identity,
+            List<String> nameServers,
+            Path configDir,
+            int fileBytes,
+            boolean isSynchronous,
+            boolean isElected) {}
+
     /**
      * What can change while the broker runs.
      *
@@ -49,7 +62,7 @@ public final class OtherMembers implements LogCopies {
      */
     public record Current(List<String> nameServers, Duration patience, Optional<String> master) {}
 
-    private final MemberStore.Config config;
+    private final Config config;
     private final Machine machine;
     private final BooleanSupplier isReplicated;
     private final LongSupplier confirmedOffset;
@@ -60,8 +73,8 @@ public final class OtherMembers implements LogCopies {
     private volatile Supplier<Current> current;
     private volatile Optional<LogEpochs> epochs = Optional.empty();
 
-    OtherMembers(
-            MemberStore.Config config,
+    public OtherMembers(
+            Config config,
             DurableFiles files,
             Machine machine,
             BooleanSupplier isReplicated,
@@ -113,7 +126,7 @@ public final class OtherMembers implements LogCopies {
     }
 
     /** The master of the other site, if it answers and has not been promoted. */
-    Optional<LogCopy> runningStandby(Caller client) {
+    public Optional<LogCopy> runningStandby(Caller client) {
         var calls = new BrokerCalls(client, TIMEOUT, machine.clock());
         return ofOtherSite.with(List.of()).stream()
                 .limit(ASKED_STANDBYS)
@@ -158,7 +171,7 @@ public final class OtherMembers implements LogCopies {
     public boolean mayExist() {
         return isReplicated.getAsBoolean()
                 || config.isElected()
-                || config.replication().isSynchronous()
+                || config.isSynchronous()
                 || hasMetOne;
     }
 
@@ -190,7 +203,7 @@ public final class OtherMembers implements LogCopies {
                 config.identity(),
                 address,
                 calls,
-                config.store().commitLogFileBytes(),
+                config.fileBytes(),
                 isOfThisSite ? this::historyAt : at -> NO_HISTORY);
     }
 
