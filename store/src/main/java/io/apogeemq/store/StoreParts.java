@@ -283,6 +283,7 @@ final class StoreParts {
                         new SkippedRecords(
                                 commitLog,
                                 opened.queues(),
+                                opened.lightQueues(),
                                 opened.index(),
                                 pipeline.dispatchThread,
                                 pipeline.dispatched,

@@ -27,6 +27,9 @@ public final class LightNumbering {
     /** @param newest null if the record deletes the queue */
     private record Pending(long physicalOffset, Newest newest, boolean isNew) {}
 
+    /** In place of a physical offset. */
+    private static final long RESERVED = Long.MAX_VALUE;
+
     private final Dispatched dispatched;
     private final LinkedHashMap<String, Pending> pending = new LinkedHashMap<>(); // in log order
     private int newQueues;
@@ -72,6 +75,24 @@ public final class LightNumbering {
         boolean goesOn = before != null && queueOffset >= before.nextOffset();
         String parent = goesOn ? before.parent() : LightQueues.parentOf(name, topic);
         appended(name, physicalOffset, new Newest(parent, queueOffset + 1, time));
+    }
+
+    /** Keeps appenders from a place; false if a record of its queue waits for the dispatch. */
+    boolean reserve(LightQueues.Place place, String topic, long time) {
+        catchUp();
+        if (pending.containsKey(place.queue())) {
+            return false;
+        }
+        placed(place.queue(), place.queueOffset(), topic, RESERVED, time);
+        return true;
+    }
+
+    void release(String name) {
+        Pending known = pending.get(name);
+        if (known != null && known.physicalOffset() == RESERVED) {
+            newQueues -= known.isNew() ? 1 : 0;
+            pending.remove(name);
+        }
     }
 
     /** Takes over the places and deletions of a master's record. */

@@ -46,6 +46,29 @@ public final class QueueNumbering {
         }
     }
 
+    /**
+     * Reserves the end of a light queue for a repaired record, until {@link #release}.
+     *
+     * @return false if a newer record has come first
+     */
+    public boolean reserve(LightQueues.Place place, String topic, long storeTimestamp) {
+        end.lock();
+        try {
+            return queueOffsets.light().reserve(place, topic, storeTimestamp);
+        } finally {
+            end.unlock();
+        }
+    }
+
+    public void release(LightQueues.Place place) {
+        end.lock();
+        try {
+            queueOffsets.light().release(place.queue());
+        } finally {
+            end.unlock();
+        }
+    }
+
     /** Physical offset of the last record appended to a topic since the store was opened, or -1. */
     public long lastRecord(String topic) {
         end.lock();

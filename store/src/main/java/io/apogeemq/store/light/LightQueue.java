@@ -1,5 +1,8 @@
 package io.apogeemq.store.light;
 
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
 /**
  * What memory has of one light queue. With its name and its places in {@link QueueDirectory} that is
  * about 300 bytes.
@@ -14,6 +17,7 @@ final class LightQueue {
 
     volatile LightEntry last; // written by: dispatch
     volatile Min min; // a cache, any thread; null until a part of the queue has expired
+    volatile NavigableMap<Long, LightEntry> late; // of repairs, by offset; usually null
     LightQueue older; // guarded by parent
     LightQueue newer; // guarded by parent
 
@@ -21,6 +25,14 @@ final class LightQueue {
         this.name = name;
         this.parent = parent;
         this.last = last;
+    }
+
+    /** Fills a gap, in memory only; on the dispatch thread. */
+    void addLate(LightEntry entry) {
+        if (late == null) {
+            late = new ConcurrentSkipListMap<>();
+        }
+        late.put(entry.queueOffset, entry);
     }
 
     LightQueueState state() {

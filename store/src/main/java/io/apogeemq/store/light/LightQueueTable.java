@@ -3,6 +3,7 @@ package io.apogeemq.store.light;
 import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.store.commitlog.LightNumbering;
 import io.apogeemq.store.commitlog.LightQueues;
+import io.apogeemq.store.commitlog.QueueNumbering;
 import io.apogeemq.store.dispatch.DerivedStore;
 import io.apogeemq.store.dispatch.DispatchRecord;
 import io.apogeemq.store.dispatch.LastStop;
@@ -11,6 +12,7 @@ import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.queue.DeletedTopics;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +48,8 @@ public final class LightQueueTable implements DerivedStore, LightNumbering.Dispa
     private volatile long acceptedBelow; // the same
     private volatile String damage = ""; // written by readers
     private long restoredBelow; // written by the opener
-    private boolean isDistrusted; // confined to the checkpoint thread
+    private volatile boolean hasLateEntries; // written by: dispatch
+    private boolean isDistrusted; // guarded by this
 
     /** @param fileBytes size of the files of entries */
     public LightQueueTable(
@@ -96,7 +99,9 @@ public final class LightQueueTable implements DerivedStore, LightNumbering.Dispa
 
     /** Empty if there is none. */
     public String trouble() {
-        return damage;
+        return damage.isEmpty() && hasLateEntries
+                ? "light queues have got repaired messages, and their files grow until you restart the broker"
+                : damage;
     }
 
     /** Calls a listener on the dispatch thread for each deleted queue, until the result is run. */
@@ -199,7 +204,8 @@ public final class LightQueueTable implements DerivedStore, LightNumbering.Dispa
         if (queue != null && queue.last.physicalOffset >= record.physicalOffset()) {
             return;
         }
-        if (queue != null && place.queueOffset() <= queue.last.queueOffset) {
+        LightEntry before = queue == null ? null : entryBefore(queue, place.queueOffset());
+        if (queue != null && before == null) {
             delete(queue.name, record.physicalOffset()); // as the master has done, without a record
             queue = null;
         }
@@ -213,7 +219,22 @@ public final class LightQueueTable implements DerivedStore, LightNumbering.Dispa
                         : new StoredEntry(
                                 queue.name,
                                 queue.parent.name,
-                                queue.last.next(position, record, place.queueOffset())));
+                                before.next(position, record, place.queueOffset())));
+    }
+
+    /**
+     * The entry that a new one follows; null if it begins a new queue. A master uses offsets again
+     * when it could not read their records. The newer message then gets the place.
+     */
+    private LightEntry entryBefore(LightQueue queue, long queueOffset) {
+        if (queueOffset > queue.last.queueOffset) {
+            return queue.last;
+        }
+        try {
+            return viewOrNull(queue.name).lastBelowOrNull(queueOffset);
+        } catch (UncheckedIOException e) {
+            return null; // reported as damage, so the next start rebuilds the queue
+        }
     }
 
     private void delete(String name, long physicalOffset) throws IOException {
@@ -234,6 +255,54 @@ public final class LightQueueTable implements DerivedStore, LightNumbering.Dispa
         while (queue != null && queue.last.physicalOffset < physicalOffset) {
             delete(queue.name, files.newest());
             queue = queues.longestIdleOrNull(topic);
+        }
+    }
+
+    // ---- late repairs
+
+    /** Whether a record has no entry at one of its places, though it has not expired. Any thread. */
+    public boolean lacks(DispatchRecord record, LightQueues.Place place) {
+        LightQueueView view = viewOrNull(place.queue());
+        try {
+            return !deletedTopics.isDeleted(record.topic(), record.physicalOffset())
+                    && (view == null || view.lacks(place.queueOffset(), record.physicalOffset()));
+        } catch (UncheckedIOException e) {
+            return false; // reported as damage, so the next start rebuilds the queue
+        }
+    }
+
+    /**
+     * Adds the entry of a repaired record that the dispatch has skipped; on the dispatch thread. The
+     * files can't take it in the order of the log, so the next start rebuilds them.
+     *
+     * @return false if a newer message has got its place
+     */
+    public boolean restore(DispatchRecord record, LightQueues.Place place, QueueNumbering numbering)
+            throws IOException {
+        if (!isUsed) {
+            files.create(record.physicalOffset());
+            isUsed = true;
+        }
+        distrust();
+        hasLateEntries = true;
+        long offset = place.queueOffset();
+        LightQueue queue = queues.findOrNull(place.queue());
+        if (queue != null && offset <= queue.last.queueOffset) {
+            boolean isFree = viewOrNull(queue.name).read(offset, offset + 1).isEmpty();
+            if (isFree) {
+                queue.addLate(LightEntry.first(LightEntry.NONE, record, offset));
+            }
+            return isFree;
+        }
+        if ((queue != null && queue.last.physicalOffset >= record.physicalOffset())
+                || !numbering.reserve(place, record.topic(), record.storeTimestamp())) {
+            return false;
+        }
+        try {
+            add(record, place);
+            return true;
+        } finally {
+            numbering.release(place);
         }
     }
 
@@ -263,7 +332,7 @@ public final class LightQueueTable implements DerivedStore, LightNumbering.Dispa
     // ---- saving
 
     @Override
-    public long forceProgress(long dispatchedBelow) throws IOException {
+    public synchronized long forceProgress(long dispatchedBelow) throws IOException {
         if (flush(dispatchedBelow)) {
             files.compact(logMin.getAsLong());
         }
@@ -277,16 +346,22 @@ public final class LightQueueTable implements DerivedStore, LightNumbering.Dispa
     }
 
     /** Returns whether there are files to keep up. */
-    private boolean flush(long dispatchedBelow) throws IOException {
-        if (!damage.isEmpty() && !isDistrusted) {
-            files.distrust();
-            isDistrusted = true;
+    private synchronized boolean flush(long dispatchedBelow) throws IOException {
+        if (!damage.isEmpty()) {
+            distrust();
         }
         if (!isUsed || isDistrusted) {
             return false;
         }
         files.flush(dispatchedBelow);
         return true;
+    }
+
+    private synchronized void distrust() throws IOException {
+        if (!isDistrusted) {
+            files.distrust();
+            isDistrusted = true;
+        }
     }
 
     /** Files go in {@link #forceProgress}, since a snapshot has to come first. */

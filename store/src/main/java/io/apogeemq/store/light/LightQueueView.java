@@ -6,6 +6,8 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -42,6 +44,18 @@ public final class LightQueueView {
 
     /** Offset of the first message that the log still has; {@link #maxOffset} if there is none. */
     public long minOffset() {
+        long linked = firstLinked();
+        if (queue.late != null) {
+            for (LightEntry entry : queue.late.headMap(linked).values()) {
+                if (entry.physicalOffset >= floor) {
+                    return entry.queueOffset;
+                }
+            }
+        }
+        return linked;
+    }
+
+    private long firstLinked() {
         if (last.createdAt >= floor) {
             return last.firstOffset;
         }
@@ -78,7 +92,24 @@ public final class LightQueueView {
             entry = entry.queueOffset == from ? null : followOrNull(entry, 0);
         }
         Collections.reverse(found);
-        return found;
+        return queue.late == null ? found : withLate(found, from, Math.min(to, maxOffset()));
+    }
+
+    private List<LightEntry> withLate(List<LightEntry> linked, long from, long to) {
+        Map<Long, LightEntry> all = new TreeMap<>(queue.late.subMap(from, to));
+        linked.forEach(entry -> all.put(entry.queueOffset, entry));
+        return all.values().stream().filter(entry -> entry.physicalOffset >= floor).toList();
+    }
+
+    boolean lacks(long queueOffset, long physicalOffset) {
+        return physicalOffset >= floor
+                && read(queueOffset, queueOffset + 1).stream()
+                        .noneMatch(it -> it.physicalOffset == physicalOffset);
+    }
+
+    /** @param queueOffset at most that of the newest entry */
+    LightEntry lastBelowOrNull(long queueOffset) {
+        return followOrNull(oldest(it -> it.queueOffset >= queueOffset, last.skips.length), 0);
     }
 
     /** Offset of the first message stored at a time or later; {@link #maxOffset} if there is none. */

@@ -32,7 +32,23 @@ final class LightReader {
         long to = Math.min(max, from + Math.min(MAX_ENTRIES, wanted));
         boolean done = false;
         try {
-            long next = collect(queue.read(from, to), to, request, slices, trust);
+            List<LightEntry> entries = queue.read(from, to);
+            // The dispatch may have skipped a record that is being repaired.
+            long gap = from;
+            while (gap - from < entries.size()
+                    && entries.get((int) (gap - from)).queueOffset() == gap) {
+                gap++;
+            }
+            boolean waits = gap < to && slices.awaitsRepairBelow(queue.earliestRecord(max - 1));
+            long next =
+                    waits
+                            ? collect(
+                                    entries.subList(0, (int) (gap - from)),
+                                    gap,
+                                    request,
+                                    slices,
+                                    trust)
+                            : collect(entries, to, request, slices, trust);
             done = true;
             return slices.messages() == 0
                     ? new ReadResult.NoMatchUntil(next, min, max, slices.awaitedOffset())

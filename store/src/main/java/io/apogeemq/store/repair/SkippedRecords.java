@@ -7,6 +7,7 @@ import io.apogeemq.store.dispatch.DispatchRecord;
 import io.apogeemq.store.dispatch.DispatchThread;
 import io.apogeemq.store.dispatch.LogReplay;
 import io.apogeemq.store.index.MessageIndex;
+import io.apogeemq.store.light.LightQueueTable;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ public final class SkippedRecords {
 
     private final CommitLog commitLog;
     private final ConsumeQueueTable queues;
+    private final LightQueueTable lightQueues;
     private final Optional<MessageIndex> index;
     private final DispatchThread dispatch;
     private final OffsetWatermark dispatched;
@@ -44,6 +46,7 @@ public final class SkippedRecords {
     public SkippedRecords(
             CommitLog commitLog,
             ConsumeQueueTable queues,
+            LightQueueTable lightQueues,
             Optional<MessageIndex> index,
             DispatchThread dispatch,
             OffsetWatermark dispatched,
@@ -52,6 +55,7 @@ public final class SkippedRecords {
         this.onDisplaced = onDisplaced;
         this.commitLog = commitLog;
         this.queues = queues;
+        this.lightQueues = lightQueues;
         this.index = index;
         this.dispatch = dispatch;
         this.dispatched = dispatched;
@@ -60,6 +64,36 @@ public final class SkippedRecords {
 
     /** Completes when readers find the records of a repaired span. Usually all have their entries already. */
     CompletableFuture<Void> restore(LogSpan span) throws IOException {
+        CompletableFuture<Void> queued = restoreInQueues(span);
+        var light = new SkippedLightEntries(lightQueues, queues, replays.get());
+        LogReplay replay = replays.get();
+        long end = Math.min(span.to(), dispatched.value());
+        for (long at = span.from(); at < end; at = replay.next()) {
+            if (replay.read(at, Long.MAX_VALUE)) {
+                light.look(replay.record());
+            }
+        }
+        return light.finish()
+                ? queued.thenCompose(
+                        before -> dispatch.run(() -> restoreInLightQueues(light, span)))
+                : queued;
+    }
+
+    private void restoreInLightQueues(SkippedLightEntries light, LogSpan span) {
+        try {
+            Map<String, Long> displaced = light.restore(commitLog.numbering());
+            if (!displaced.isEmpty()) {
+                onDisplaced.accept(span, displaced);
+            }
+        } catch (IOException e) {
+            log.error(
+                    "repaired messages can't be put into their light queues, run 'mqstore rebuild' from={}",
+                    span.from(),
+                    e);
+        }
+    }
+
+    private CompletableFuture<Void> restoreInQueues(LogSpan span) throws IOException {
         LogReplay replay = replays.get();
         List<Long> starts = new ArrayList<>();
         for (long at = span.from(); at < span.to(); at = replay.next()) {

@@ -46,10 +46,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,7 @@ class LogRepairsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int FILE_BYTES = 128 << 10;
     private static final int MESSAGES = 600;
+    private static final String LIGHT = "%LMQ%a";
 
     @TempDir Path directory;
     private Path mine;
@@ -512,6 +515,97 @@ class LogRepairsTest {
         try (MessageStore store = open()) {
             assertEquals(intact, readAll(store, "Packed"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "1", "2", "12", "012"})
+    void restoresWhatTheDispatchHasSkippedInALightQueue(String skipped) throws IOException {
+        List<Long> places = buildLightQueueWithout(skipped, store -> {});
+
+        try (MessageStore store = open()) {
+            awaitRepairs(store, places);
+            appendLight(store, "new");
+            assertEquals(List.of("m0", "m1", "m2", "new"), readAll(store, LIGHT));
+        }
+        try (MessageStore store = open()) {
+            assertEquals(List.of("m0", "m1", "m2", "new"), readAll(store, LIGHT));
+        }
+    }
+
+    @Test
+    void aRepairBringsBackNoLightQueueThatWasDeleted() throws IOException {
+        List<Long> places =
+                buildLightQueueWithout(
+                        "2",
+                        store ->
+                                store.lightQueues()
+                                        .delete(List.of(LIGHT), Long.MAX_VALUE, StoreFixture.HOST));
+
+        try (MessageStore store = open()) {
+            awaitRepairs(store, places);
+            assertEquals(0, store.lightQueues().count());
+        }
+    }
+
+    @Test
+    void aRebuildKeepsALightQueueWhoseLastOffsetWasUsedAgain() throws IOException {
+        repairAfterTheOffsetWasUsedAgain();
+        Files.delete(mine.resolve("checkpoint"));
+
+        try (MessageStore store = open()) {
+            assertEquals(List.of("m0", "m1", "new"), readAll(store, LIGHT));
+        }
+    }
+
+    private void repairAfterTheOffsetWasUsedAgain() throws IOException {
+        List<Long> places = buildLightQueueWithout("2", store -> {});
+        try (MessageStore store = StoreFixture.open(config(mine))) {
+            appendLight(store, "new");
+        }
+        try (MessageStore store = open()) {
+            awaitRepairs(store, places);
+            store.losses().review();
+            assertEquals(
+                    List.of(Map.of(LIGHT, 1L)),
+                    store.losses().reported().stream().map(it -> it.messages().byTopic()).toList());
+        }
+    }
+
+    /** Sends three messages, and rebuilds the queues while those with these digits are damaged. */
+    private List<Long> buildLightQueueWithout(String skipped, Consumer<MessageStore> then)
+            throws IOException {
+        List<Long> places = new ArrayList<>();
+        try (MessageStore store = open()) {
+            append(store, "Parent", "first");
+            for (int i = 0; i < 3; i++) {
+                places.add(appendLight(store, "m" + i));
+            }
+            then.accept(store);
+            append(store, "Parent", "last");
+        }
+        StoreFixture.deleteTree(other);
+        StoreFixture.copyTree(mine, other);
+        for (int i = 0; i < skipped.length(); i++) {
+            flip(mine, places.get(skipped.charAt(i) - '0') + 89);
+        }
+        Files.delete(mine.resolve("checkpoint"));
+        StoreFixture.open(config(mine)).close();
+        return places;
+    }
+
+    private static void awaitRepairs(MessageStore store, List<Long> places) {
+        places.forEach(store.repairs()::awaitRepair);
+        await().atMost(PATIENCE)
+                .until(() -> store.repairs().reports().firstPending() == DamageReports.NONE);
+    }
+
+    private static long appendLight(MessageStore store, String body) {
+        AppendReceipt receipt = new AppendReceipt();
+        var targets = new LightTargets(List.of(LIGHT), Set.of(), Integer.MAX_VALUE);
+        store.lightQueues().stage(StoreFixture.message("Parent", 0, body), targets, receipt);
+        store.publish();
+        StoreFixture.awaitDispatched(store);
+        return receipt.physicalOffset();
     }
 
     @Test
