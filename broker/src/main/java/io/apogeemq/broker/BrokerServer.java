@@ -391,6 +391,9 @@ public final class BrokerServer implements AutoCloseable {
             store.get().start();
         }
         if (next.isMaster()) {
+            if (takesOverByForce(next.leadership(), promoted)) {
+                store.get().losses().forced();
+            }
             if (elected.isPresent()) {
                 store.get().retention().keepUnexpiredWhile(elected.get().roles::expectsHandOver);
                 long end = store.applyAll();
@@ -413,6 +416,13 @@ public final class BrokerServer implements AutoCloseable {
                 before,
                 promoted);
         term.start();
+    }
+
+    private boolean takesOverByForce(Leadership given, Optional<SiteSwitch> promoted) {
+        return promoted.filter(it -> it.step() == SiteSwitch.Step.FORCED).isPresent()
+                || (given.isForced()
+                        && !store.isStandby()
+                        && elected.orElseThrow().epoch() < given.epoch());
     }
 
     /** Call when the last term has ended. The in-sync set may have grown since the election. */

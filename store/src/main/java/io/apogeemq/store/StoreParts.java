@@ -387,7 +387,7 @@ final class StoreParts {
     }
 
     void lead() {
-        losses.settle(hasFollowed ? commitLog.writtenOffset() : opened.end());
+        losses.lead(hasFollowed ? commitLog.writtenOffset() : opened.end());
         replicaLog.lead();
 
         retention.lead();

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.failover;
 
+import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
@@ -52,6 +53,12 @@ public record Leadership(
     /** Whether another master may have other messages at offsets that this one has confirmed. Hot. */
     public boolean mayBeReplacedUncleanly() {
         return hasUncleanRival.getAsBoolean() && !isCurrent.getAsBoolean();
+    }
+
+    /** Whether its election has accepted a loss of confirmed messages. */
+    public boolean isForced() {
+        return reason.equals(ElectionReason.FORCED.text())
+                || reason.equals(ElectionReason.UNCLEAN.text());
     }
 
     /** Whether a controller has elected this master. */

@@ -79,6 +79,7 @@ public final class LossFeature {
             case LOST_END -> "end";
             case NOT_ON_MASTER -> "tail";
             case DISPLACED -> "displaced";
+            case FORCED -> "forced";
         };
     }
 

@@ -26,7 +26,9 @@ public record Loss(
         /** The master lacks the end of this replica's log. */
         NOT_ON_MASTER,
         /** Repaired records have no place in their queues any more. */
-        DISPLACED
+        DISPLACED,
+        /** This log became the master's by force. Only the former master knows what it lacks. */
+        FORCED
     }
 
     /** The names are stored. */

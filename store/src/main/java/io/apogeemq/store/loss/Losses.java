@@ -163,6 +163,29 @@ public final class Losses {
         }
     }
 
+    /** Notes that this log becomes the master's although it may lack confirmed messages. */
+    public void forced() {
+        lock.lock();
+        try {
+            long end = commitLog.writtenOffset();
+            file.add(Cause.FORCED, State.REPORTED, end, end, 0, new Tally(Map.of(), false));
+            file.trySave();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** As {@link #settle}, for a new master. A truncation that it has announced won't happen. */
+    public void lead(long end) {
+        lock.lock();
+        try {
+            isTruncating = false;
+            settle(end);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** The end of this log is about to go, so it no longer proves that the master has it. */
     public void beforeTruncation() {
         lock.lock();

@@ -53,7 +53,7 @@ final class DamagedStores implements Check {
     }
 
     private static void checkLosses(BrokerFacts broker, StatusRows status, Findings findings) {
-        for (String cause : List.of("damaged", "end", "tail", "displaced")) {
+        for (String cause : List.of("damaged", "end", "tail", "displaced", "forced")) {
             String messages = status.text("apogee.lostMessages." + cause);
             if (!messages.isEmpty()) {
                 Finding.Builder loss =

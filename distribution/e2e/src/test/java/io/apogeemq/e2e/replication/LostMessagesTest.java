@@ -135,6 +135,7 @@ class LostMessagesTest extends TwoSites {
         east.stop("a");
         b = west.start("b", standby());
         west.admin("standbyPromote", "-b", b.address(), "--force");
+        assertEquals(Map.of("forced", "?"), lost(b));
 
         BrokerServer old = east.start("a");
 
@@ -142,6 +143,46 @@ class LostMessagesTest extends TwoSites {
         west.admin("standbyRejoin", "-b", old.address(), "--discard");
         awaitCopied(b, old);
         assertEquals(Map.of("tail", "Orders=4"), lost(old));
+    }
+
+    @Test
+    void anOrdinaryFailoverRaisesNothing() {
+        BrokerServer b = electTwo();
+        east.stop("a");
+        east.awaitMaster(b, 0);
+        BrokerServer a = east.startElected("a", Patience.with());
+        east.awaitMaster(b, 1);
+
+        assertEquals(Map.of(), lost(a));
+        assertEquals(Map.of(), lost(b));
+    }
+
+    @Test
+    void bothMastersReportAForcedElection() {
+        electTwo();
+        east.stop("b");
+        east.awaitMaster(east.member("a"), 0);
+        send(east, 3);
+        east.stop("a");
+        BrokerServer b = east.startElected("b", Patience.with());
+        String force = "electMaster -c Cluster -bn group -b 2 -a " + east.controllerAddress();
+        until(() -> run(east, force.split(" ")).exitCode() == 0);
+        east.awaitMaster(b, 0);
+        BrokerServer a = east.startElected("a", Patience.with());
+        east.awaitMaster(b, 1);
+
+        assertEquals(Map.of("forced", "?"), lost(b));
+        assertEquals(Map.of("tail", "Orders=3"), lost(a));
+    }
+
+    /** Returns the slave. */
+    private BrokerServer electTwo() {
+        BrokerServer a = east.startElected("a", Patience.with());
+        east.awaitMaster(a, 0);
+        BrokerServer b = east.startElected("b", Patience.with());
+        east.awaitSuccessor(a);
+        send(east, 10);
+        return b;
     }
 
     private void replicateAndStop(int messages) {

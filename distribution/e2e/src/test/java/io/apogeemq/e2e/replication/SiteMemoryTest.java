@@ -85,7 +85,7 @@ class SiteMemoryTest extends TwoSites {
         until(() -> following(old).state().contains("bytes of this log"));
         assertContains("bytes of this log", failure(east, "standbyPromote", "-c", "Cluster"));
         assertEquals(List.of("site-replaced", "messages-lost"), findings(east));
-        assertEquals(List.of("standby-missing"), findings(west));
+        assertEquals(List.of("standby-missing", "messages-lost"), findings(west));
 
         west.stop("b");
         east.stop("a");
