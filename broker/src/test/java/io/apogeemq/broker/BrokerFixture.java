@@ -57,6 +57,7 @@ public final class BrokerFixture implements AutoCloseable {
     private final StoreFiles files;
     private final String[] settings;
     private final AtomicLong skippedMillis = new AtomicLong();
+    private volatile boolean isClockRight = true;
     private BrokerServer broker;
 
     /** Starts a broker; settings are {@code key=value} words. */
@@ -177,7 +178,17 @@ public final class BrokerFixture implements AutoCloseable {
         broker = started();
     }
 
+    /** From now on, skipped time has not passed: it is a jump of the clock. */
+    public void distrustClock() {
+        isClockRight = false;
+    }
+
     private final class SkippingClock implements Clock {
+        @Override
+        public boolean isAlwaysRight() {
+            return isClockRight;
+        }
+
         @Override
         public long millis() {
             return System.currentTimeMillis() + skippedMillis.get();

@@ -3,6 +3,7 @@ package io.apogeemq.store;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loops;
+import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.store.append.WriteGate;
 import io.apogeemq.store.checkpoint.CheckpointThread;
 import io.apogeemq.store.commitlog.CommitLog;
@@ -239,7 +240,10 @@ final class StoreParts {
                         new DeadLetterRetention(opened.queues(), reader),
                         new TopicRetention(opened.queues(), opened.lightQueues(), reader),
                         opened.timeSteps(),
-                        new ClockGrace(files, layout.clockGraceFile(), clock, newestAtOpen),
+                        new ClockGrace(
+                                new AtomicFile(files, layout.clockGraceFile()),
+                                clock,
+                                newestAtOpen),
                         deletions::forgetDeletedTopics,
                         config.retention(),
                         clock,

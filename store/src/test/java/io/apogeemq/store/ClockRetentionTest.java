@@ -86,12 +86,60 @@ class ClockRetentionTest {
     }
 
     @Test
-    void showsTheMessagesOfATopicAgainWhenTheClockIsCorrected() {
+    void aJumpNeitherShortensNorLengthensTheRetentionOfATopicOrOfDeadLetters() {
         keepTopicForHours(5);
-        fillAFile();
+        append(store, "t", 0, "before");
+        append(store, "%DLQ%g", 0, "dead");
+        awaitDispatched(store);
+        passHours(2);
         jump(YEARS);
         passHours(1);
+        append(store, "t", 0, "after");
+        awaitDispatched(store);
+
+        passHours(1);
+        assertEquals(0, store.minOffset("t", 0));
+        passHours(2);
+        assertEquals(1, store.minOffset("t", 0));
+        passHours(3);
+        assertEquals(2, store.minOffset("t", 0));
+        assertEquals(0, store.minOffset("%DLQ%g", 0));
+    }
+
+    @Test
+    void theRestartOfAnIdleStoreBringsNoExpiredMessageBack() {
+        fillAFile();
+        passHours(6);
+        close();
+        open();
+
+        keepTopicForHours(5);
+
         assertEquals(150, store.minOffset("t", 0));
+    }
+
+    @Test
+    void theGraceOfAStoreThatIsStoppedEveryNightDoesNotGrow() {
+        fillAFile();
+        for (int day = 0; day < 8; day++) {
+            passHours(8);
+            close();
+            clock.advance(Duration.ofHours(16));
+            open();
+        }
+
+        passHours(23);
+        assertEquals(1, deletedFiles());
+    }
+
+    @Test
+    void showsTheMessagesOfATopicAgainWhenTheClockIsCorrected() {
+        keepTopicForHours(50);
+        append(store, "t", 0, "m");
+        awaitDispatched(store);
+        jump(YEARS);
+        passHours(26);
+        assertEquals(1, store.minOffset("t", 0));
 
         jump(-YEARS);
         passHours(1);

@@ -78,8 +78,10 @@ final class Expiry {
 
     private long expiresBefore(Chain chain) {
         long retention = chain.retentionMillis();
-        return host.clock().millis()
-                - (retention > 0 ? retention : unarchived.logRetention().toMillis());
+        return host.store()
+                .retention()
+                .expiresBefore(
+                        retention > 0 ? Duration.ofMillis(retention) : unarchived.logRetention());
     }
 
     private boolean isWantedAgain(Chain chain) {

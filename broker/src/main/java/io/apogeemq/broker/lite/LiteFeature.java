@@ -151,16 +151,12 @@ public final class LiteFeature {
         if (channels.count() == 0) {
             return;
         }
-        long least = host.live().values().duration(LiteKeys.MIN_TTL).toMillis();
+        Duration least = host.live().values().duration(LiteKeys.MIN_TTL);
         for (TopicConfig topic : topics.table().topics().values()) {
             LiteAttributes.expiration(topic)
-                    .ifPresent(
-                            it ->
-                                    expire(
-                                            channels,
-                                            topic.topicName(),
-                                            host.clock().millis()
-                                                    - Math.max(least, it.toMillis())));
+                    .map(it -> it.compareTo(least) < 0 ? least : it)
+                    .map(host.store().retention()::expiresBefore)
+                    .ifPresent(before -> expire(channels, topic.topicName(), before));
         }
     }
 

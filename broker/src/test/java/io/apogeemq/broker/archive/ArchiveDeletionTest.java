@@ -64,6 +64,18 @@ class ArchiveDeletionTest {
     }
 
     @Test
+    void aClockThatHasJustJumpedHidesNoObjectThatIsNotTrulyOld() {
+        broker.deleteLog();
+        broker.fixture.distrustClock();
+        broker.fixture.restartAfter(TWO_YEARS);
+
+        broker.setRetention("T", "60h");
+
+        until(() -> broker.status("T").objects() < 3);
+        assertEquals(200, broker.read("T", 100).size());
+    }
+
+    @Test
     void aMistypedRetentionCanBeCorrected() {
         broker.deleteLog();
         broker.setRetention("T", "4s");

@@ -9,7 +9,6 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.GetConsumeStatsRequestHeader;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
@@ -151,12 +150,7 @@ class LagTest {
         broker.skip(Duration.ofHours(70));
         group.fill("T", 0, 1);
         broker.skip(Duration.ofHours(3));
-        await().atMost(Duration.ofSeconds(60))
-                .until(
-                        () -> { // a file that is old by a jump of the clock goes on request only
-                            broker.call(RequestCode.DELETE_EXPIRED_COMMITLOG, CommandHeader.EMPTY);
-                            return group.in("T").lag().lost() == 2;
-                        });
+        await().atMost(Duration.ofSeconds(60)).until(() -> group.in("T").lag().lost() == 2);
         assertEquals(1, group.in("T").lag().behind());
         assertEquals(3, group.in("T").lag().oldestAgeMillis().orElseThrow() / HOUR);
         assertEquals(1, behindForApache());

@@ -359,6 +359,25 @@ class LiteTopicsTest {
     }
 
     @Test
+    void aJumpOfTheClockEndsNoChannel(@TempDir Path directory) {
+        try (var own = new BrokerFixture(directory, "liteTtlCheckInterval=50")) {
+            LiteClient client = client(own, "Jump", "first");
+            client.succeed(LiteClient.createTopic("Jump", ",+lite.topic.expiration=60"));
+            client.send("a0");
+            own.skip(Duration.ofMinutes(50));
+            client.send("b0");
+            own.restart();
+            own.distrustClock();
+            own.restartAfter(Duration.ofDays(730));
+
+            own.skip(Duration.ofMinutes(20));
+
+            awaitThat(() -> client.list("", "", 1).total() < 2);
+            assertEquals(1, client.list("", "", 1).total());
+        }
+    }
+
+    @Test
     void aDeletedParentTakesOffsetsAndLeasesAlong() {
         LiteClient client = client("Deleted");
         client.subscribe("a");

@@ -32,6 +32,11 @@ public interface Clock {
     /** Monotonic nanoseconds; only differences are meaningful. */
     long nanoTime();
 
+    /** Whether a jump of this clock stands for time that has passed, as when a test skips a wait. */
+    default boolean isAlwaysRight() {
+        return false;
+    }
+
     /**
      * Waits for a result, as long as this clock says.
      *

@@ -53,6 +53,11 @@ final class FastForwardMachine extends ForwardingMachine implements Clock {
     }
 
     @Override
+    public boolean isAlwaysRight() {
+        return true;
+    }
+
+    @Override
     public Loop loop(String name, Loop.Turn turn, Consumer<Throwable> onFailure) {
         Loop loop = super.loop(name, turn, onFailure);
         loops.add(loop);

@@ -589,10 +589,9 @@ public final class MessageReader {
         return steps.timeline(clock.millis());
     }
 
-    /** Where the messages of a queue end that are older than some age, or unreadable. */
-    public long endOfOlder(ConsumeQueue queue, long ageMillis, long nowMillis) {
+    /** Where the messages of a queue end that are older than some time, or unreadable. */
+    public long endOfOlder(ConsumeQueue queue, long before, long nowMillis) {
         long first = queue.firstReadable();
-        long before = nowMillis - ageMillis;
         Timeline times = steps.timeline(nowMillis);
         if (first >= queue.maxOffset() || orderedTime(queue, first, times) >= before) {
             return first;

@@ -1,26 +1,27 @@
 package io.apogeemq.store.retention;
 
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.common.io.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Distrusts a jump of the clock for a day, so that it can be corrected before log files expire. A
- * start can't tell a long stop from a jump, so the time since the newest record counts as one.
+ * Leaves a jump of the clock out of all ages until the store has run for a day, so that it can be
+ * corrected before anything expires. A start can't tell a long stop from a jump, so that counts as one.
  *
  * <pre>
- * file clockGrace, big-endian; it exists during a grace only
- *   0  int64  milliseconds that are not trusted
- *   8  int64  when the grace began, by the clock after the jump
+ * file clockGrace, big-endian
+ *   0  int64  when the store was last known to run
+ *   8  for each jump, newest first: int64 the time after it, int64 its milliseconds
  * </pre>
  *
- * <p>Threads: the one that opens the store, then {@code retention}.
+ * <p>Threads: any asks; the one that starts the store and then {@code retention} save.
  *
  * <p>Errors: if the file can't be read or written, a restart may end the grace early.
  */
@@ -29,96 +30,119 @@ public final class ClockGrace {
 
     private static final long GRACE_MILLIS = Duration.ofDays(1).toMillis();
     private static final long DISTRUSTED_JUMP_MILLIS = Duration.ofMinutes(30).toMillis();
+    private static final long SAVE_INTERVAL_MILLIS = Duration.ofMinutes(5).toMillis();
     private static final long LOGGED_JUMP_MILLIS = 3_000;
-    private static final int FILE_BYTES = 2 * Long.BYTES;
+    private static final int JUMP_BYTES = 2 * Long.BYTES;
 
-    private final StoreFiles files;
-    private final Path path;
+    /** Ends the grace of a broker that only ever runs for minutes. */
+    private static final int MAX_JUMPS = 10;
+
+    private record Jump(long toMillis, long millis) {}
+
+    private final AtomicFile file;
     private final Clock clock;
 
+    // guarded by this
+    private final Deque<Jump> jumps = new ArrayDeque<>(); // the newest first
     private long seenMillis;
     private long seenNanos;
-    private long leadMillis;
-    private long sinceMillis;
+    private long savedMillis;
 
     /** @param newestMillis store time of the newest record; 0 if there is none */
-    public ClockGrace(StoreFiles files, Path path, Clock clock, long newestMillis) {
-        this.files = files;
-        this.path = path;
+    public ClockGrace(AtomicFile file, Clock clock, long newestMillis) {
+        this.file = file;
         this.clock = clock;
         this.seenMillis = clock.millis();
         this.seenNanos = clock.nanoTime();
+        this.savedMillis = newestMillis > 0 ? newestMillis : seenMillis;
         load();
-        long known = Math.max(newestMillis, sinceMillis);
-        if (known > 0) {
-            jumped(seenMillis - known);
-        }
+        jumped(seenMillis - savedMillis);
     }
 
-    /** The time without the jumps that are still in their grace. Logs every jump since the last call. */
-    long trustedMillis() {
+    /** What was stored before the returned time has an age for sure. */
+    synchronized long timeAgo(long ageMillis) {
+        look();
+        long time = seenMillis - ageMillis;
+        for (Jump jump : jumps) {
+            if (time < jump.toMillis) {
+                time -= jump.millis;
+            }
+        }
+        return time;
+    }
+
+    private void look() {
         long millis = clock.millis();
         long nanos = clock.nanoTime();
         long jump = millis - seenMillis - (nanos - seenNanos) / 1_000_000;
         seenMillis = millis;
         seenNanos = nanos;
-        if (Math.abs(jump) > LOGGED_JUMP_MILLIS) {
+        if (Math.abs(jump) > LOGGED_JUMP_MILLIS && !clock.isAlwaysRight()) {
             log.warn(
                     "the clock has jumped, check that it is right from={} to={}",
                     Instant.ofEpochMilli(millis - jump),
                     Instant.ofEpochMilli(millis));
             jumped(jump);
         }
-        if (leadMillis > 0 && millis - sinceMillis >= GRACE_MILLIS) {
-            distrust(0);
-        }
-        return millis - leadMillis;
     }
 
     private void jumped(long millis) {
-        if (Math.abs(millis) >= DISTRUSTED_JUMP_MILLIS && (millis > 0 || leadMillis > 0)) {
-            distrust(Math.max(0, leadMillis + millis));
+        if (millis >= DISTRUSTED_JUMP_MILLIS && !clock.isAlwaysRight()) {
+            jumps.addFirst(new Jump(seenMillis, millis));
+            log.info(
+                    "a stop or a jump of the clock makes nothing expire until the broker has run"
+                            + " for a day, unless the disk fills skipped={}",
+                    Duration.ofMillis(millis));
+        }
+        long back = -millis;
+        while (back > 0 && !jumps.isEmpty()) {
+            Jump undone = jumps.removeFirst();
+            if (undone.millis > back) {
+                jumps.addFirst(new Jump(undone.toMillis - back, undone.millis - back));
+            }
+            back -= undone.millis;
         }
     }
 
-    private void distrust(long millis) {
-        leadMillis = millis;
-        sinceMillis = seenMillis;
-        try {
-            if (leadMillis == 0) {
-                files.delete(path);
+    /** Ends the graces that are over. Saves after a jump, and often enough that idle time is no stop. */
+    void keepUp() {
+        ByteBuffer out;
+        synchronized (this) {
+            long over = timeAgo(GRACE_MILLIS);
+            if (Math.abs(seenMillis - savedMillis) < SAVE_INTERVAL_MILLIS) {
                 return;
             }
-            log.info(
-                    "log files that are old only since a jump of the clock or a stop are kept,"
-                            + " unless the disk fills skipped={} until={}",
-                    Duration.ofMillis(leadMillis),
-                    Instant.ofEpochMilli(sinceMillis + GRACE_MILLIS));
-            files.writeForced(
-                    path,
-                    ByteBuffer.allocate(FILE_BYTES)
-                            .putLong(leadMillis)
-                            .putLong(sinceMillis)
-                            .array());
-            files.forceDirectory(path.getParent());
+            jumps.removeIf(it -> it.toMillis <= over);
+            while (jumps.size() > MAX_JUMPS) {
+                jumps.removeLast();
+            }
+            savedMillis = seenMillis;
+            out = ByteBuffer.allocate(Long.BYTES + jumps.size() * JUMP_BYTES).putLong(seenMillis);
+            jumps.forEach(it -> out.putLong(it.toMillis).putLong(it.millis));
+        }
+        try {
+            file.replace(out.array());
         } catch (IOException e) {
-            log.warn("the grace of old log files can't be saved file={}", path, e);
+            log.warn("the jumps of the clock can't be saved, will retry file={}", file.path(), e);
         }
     }
 
     private void load() {
         try {
-            ByteBuffer content = ByteBuffer.wrap(files.read(path).orElse(new byte[0]));
-            if (content.remaining() == FILE_BYTES) {
-                long lead = content.getLong();
-                long since = content.getLong();
-                if (lead > 0 && lead <= since) {
-                    leadMillis = lead;
-                    sinceMillis = since;
-                }
-            }
+            file.read(it -> it.length % JUMP_BYTES == Long.BYTES)
+                    .map(ByteBuffer::wrap)
+                    .ifPresent(this::load);
         } catch (IOException e) {
-            log.warn("the grace of old log files can't be read file={}", path, e);
+            log.warn("the jumps of the clock can't be read file={}", file.path(), e);
         }
+    }
+
+    private void load(ByteBuffer in) {
+        savedMillis = in.getLong();
+        while (in.hasRemaining()) {
+            jumps.addLast(new Jump(in.getLong(), in.getLong()));
+        }
+        // Damage must not make anything older.
+        jumps.removeIf(it -> it.millis <= 0 || it.millis > it.toMillis);
     }
 }

@@ -31,19 +31,18 @@ public final class DeadLetterRetention {
         this.reader = reader;
     }
 
-    /** Hides the dead letters that are older than some age, and shows all others. */
-    void expire(long keptMillis, long nowMillis) {
-        long millis = nowMillis - keptMillis;
+    /** Hides the dead letters that are older than some time, and shows all others. */
+    void expire(long nowMillis, long beforeMillis) {
         for (ConsumeQueue queue : deadLetterQueues()) {
-            if (millis < expiredBeforeMillis) {
+            if (beforeMillis < expiredBeforeMillis) {
                 queue.expireBelow(0); // the retention time was raised, or the clock set back
             }
-            long end = reader.endOfOlder(queue, keptMillis, nowMillis);
+            long end = reader.endOfOlder(queue, beforeMillis, nowMillis);
             if (end > queue.firstReadable()) {
                 queue.expireBelow(end);
             }
         }
-        expiredBeforeMillis = millis;
+        expiredBeforeMillis = beforeMillis;
     }
 
     /** Where each queue begins, for {@link #warnOfLossSince}. */

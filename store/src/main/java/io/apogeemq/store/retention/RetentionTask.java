@@ -138,6 +138,7 @@ public final class RetentionTask implements AutoCloseable {
      * Creates the reserve, refuses messages if the disk is already too full, and starts the loop.
      */
     public void start() {
+        grace.keepUp();
         try {
             guard.judge(guard.logDisk(), guard.rootDisk(), config, "");
             expireMessages(config);
@@ -161,10 +162,15 @@ public final class RetentionTask implements AutoCloseable {
     public void expireTopics(TopicRetention.Rules rules) {
         topics.follow(rules);
         try {
-            topics.expire(clock.millis());
+            topics.expire(clock.millis(), grace);
         } catch (UncheckedIOException e) {
             log.warn("the expired messages of topics can't be found, will retry", e);
         }
+    }
+
+    /** The store time before which messages have outlived a retention. A recent jump of the clock does not count. */
+    public long expiresBefore(Duration retention) {
+        return grace.timeAgo(retention.toMillis());
     }
 
     /** Starts to apply a change of those rules. */
@@ -273,7 +279,7 @@ public final class RetentionTask implements AutoCloseable {
         try {
             if (expiryIsDue) {
                 expiryIsDue = false;
-                topics.expire(clock.millis());
+                topics.expire(clock.millis(), grace);
             }
             goesOn = look(now);
             trouble = "";
@@ -317,8 +323,8 @@ public final class RetentionTask implements AutoCloseable {
     private void expireMessages(RetentionConfig now) {
         if (clock.nanoTime() - nextExpiryNanos >= 0) {
             nextExpiryNanos = clock.nanoTime() + now.interval().toNanos();
-            deadLetters.expire(now.fileReservedTime().toMillis(), clock.millis());
-            topics.expire(clock.millis());
+            deadLetters.expire(clock.millis(), expiresBefore(now.fileReservedTime()));
+            topics.expire(clock.millis(), grace);
         }
     }
 
@@ -335,7 +341,9 @@ public final class RetentionTask implements AutoCloseable {
         long promised = stillMapped.stream().mapToLong(MappedFile::fileBytes).sum();
         boolean isOneDisk = logDisk.isSameDiskAs(rootDisk);
         long millis = clock.millis();
-        long trustedMillis = grace.trustedMillis();
+        grace.keepUp();
+        long trustedMillis =
+                expiresBefore(now.fileReservedTime()) + now.fileReservedTime().toMillis();
         DiskUsage logAfter = logDisk.withFreed(promised);
         DiskUsage rootAfter = isOneDisk ? rootDisk.withFreed(promised) : rootDisk;
         boolean isRequested = requestedFiles.get() > 0;

@@ -53,7 +53,7 @@ public final class TopicRetention {
         return rules == null ? Long.MAX_VALUE : rules.heldFrom(topic, queueId);
     }
 
-    synchronized void expire(long nowMillis) {
+    synchronized void expire(long nowMillis, ClockGrace grace) {
         Map<String, Duration> wanted = rules == null ? Map.of() : Map.copyOf(rules.retentions());
         if (wanted.isEmpty() && applied.isEmpty()) {
             return;
@@ -74,7 +74,7 @@ public final class TopicRetention {
         applied = wanted;
         appliedMillis = nowMillis;
         for (ConsumeQueue queue : limited) {
-            expire(queue, wanted.get(queue.topic()).toMillis(), nowMillis);
+            expire(queue, grace.timeAgo(wanted.get(queue.topic()).toMillis()), nowMillis);
         }
     }
 
@@ -85,9 +85,9 @@ public final class TopicRetention {
         return before != null && (isSetBack || now == null || now.compareTo(before) > 0);
     }
 
-    private void expire(ConsumeQueue queue, long keptMillis, long nowMillis) {
+    private void expire(ConsumeQueue queue, long beforeMillis, long nowMillis) {
         long first = queue.firstReadable();
-        long old = reader.endOfOlder(queue, keptMillis, nowMillis);
+        long old = reader.endOfOlder(queue, beforeMillis, nowMillis);
         if (old <= first) {
             return;
         }
