@@ -47,6 +47,7 @@ final class TimerMessages {
     private final ReturningTimers returning;
     private final AppendReceipt receipt = new AppendReceipt();
     private final StringBuilder text = new StringBuilder(); // reused
+    private long latestDueMillis;
     private long secondAhead;
     private int readAhead; // messages of that second
 
@@ -189,6 +190,11 @@ final class TimerMessages {
         }
     }
 
+    /** No message with a later time was delivered since the timer files were opened. */
+    long latestDueMillis() {
+        return latestDueMillis;
+    }
+
     /** Whether a message was delivered, or put in the timer topic again, before this start. */
     boolean isCopied(SourceRecord message) {
         return copied.contains(message.physicalOffset());
@@ -214,6 +220,7 @@ final class TimerMessages {
         long now = clock.millis();
         boolean isDone = isDone(withTimes(copy.get(), now), copy.get());
         if (isDone) {
+            latestDueMillis = Math.max(latestDueMillis, dueMillis);
             stats.delivered(now - dueMillis);
             if (receipt.isStored()) {
                 stats.stored(copy.get().topic());

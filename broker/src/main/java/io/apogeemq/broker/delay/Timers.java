@@ -12,6 +12,8 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreException;
+import io.apogeemq.store.query.KeyQuery;
+import io.apogeemq.store.query.QueryResult;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
@@ -278,9 +280,36 @@ public final class Timers implements TimedWork, AutoCloseable {
             CompletableFuture<Boolean> waiting =
                     recalls.remove(record.property(PropertyKeys.UNIQUE_KEY));
             if (waiting != null) {
-                waiting.complete(due > clock.millis());
+                answer(waiting, record, due);
             }
         }
+    }
+
+    private void answer(CompletableFuture<Boolean> inTime, SourceRecord recall, long due) {
+        boolean isDue = due <= clock.millis();
+        if (isDue || due > Math.max(messages.latestDueMillis(), store.highestStoreTimestamp())) {
+            inTime.complete(!isDue);
+            return;
+        }
+        // The clock has been past this time before, so the message may be delivered.
+        String topic = recall.property(PropertyKeys.REAL_TOPIC);
+        String key =
+                recall.property(PropertyKeys.TIMER_DELETE_UNIQUE_KEY).substring(topic.length() + 1);
+        var query = new KeyQuery(topic, key, true, 1, 1, 0, Long.MAX_VALUE);
+        store.dispatched()
+                .reach(store.offsets().max())
+                .thenRunAsync(
+                        () -> {
+                            try (QueryResult copies = store.query(query).orElseThrow()) {
+                                inTime.complete(copies.records().isEmpty());
+                            }
+                        },
+                        executor)
+                .exceptionally(
+                        unknown -> { // also without an index
+                            inTime.completeExceptionally(unknown);
+                            return null;
+                        });
     }
 
     /** Takes a record of the timer topic into the timer files. */

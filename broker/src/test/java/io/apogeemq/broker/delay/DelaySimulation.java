@@ -74,7 +74,6 @@ final class DelaySimulation {
 
     private final Map<Integer, Sent> sent = new HashMap<>();
     private int nextId;
-    private long newestMillis;
     private long consumed; // offset in the target queue
     private SimulatedDisk disk;
     private MessageStore store;
@@ -252,7 +251,6 @@ final class DelaySimulation {
     }
 
     private void step() {
-        newestMillis = Math.max(newestMillis, clock.millis());
         switch (random.nextInt(8)) {
             case 0, 1 -> send();
             case 2 -> {
@@ -303,12 +301,11 @@ final class DelaySimulation {
         }
     }
 
-    /** Recalls a message that waits. Only the broker's answer says whether that was in time. */
+    /** Recalls a message that is not due. Only the broker's answer says whether that was in time. */
     private void recall() {
-        boolean isClockSetBack = clock.millis() < newestMillis; // it may have been delivered
         int id = random.nextInt(nextId + 1);
         Sent message = sent.get(id);
-        if (isClockSetBack || message == null || !message.hasTime || message.due <= newestMillis) {
+        if (message == null || !message.hasTime || message.due <= clock.millis()) {
             return;
         }
         message.recallWasSent = true;

@@ -46,6 +46,7 @@ class DeliveryClockTest {
     private final SimulatedDisk disk = new SimulatedDisk(1);
     private MessageStore store;
     private TimerStore files;
+    private Timers timers;
     private DelayLevels levels;
     private TimerThread.Task timersTask;
 
@@ -70,10 +71,8 @@ class DeliveryClockTest {
         CopiedSources none = new CopiedSources(store, store.offsets().max());
         files = store.openTimers(TopicName.TIMER_WHEEL, SIZES);
         levels = new DelayLevels(List.of(LEVEL), Map.of(), store, copier, none, thread);
-        timersTask =
-                thread.add(
-                        "timers",
-                        new Timers(store, SIZES, files, copier, none, clock, Runnable::run));
+        timers = new Timers(store, SIZES, files, copier, none, clock, Runnable::run);
+        timersTask = thread.add("timers", timers);
         store.start();
         thread.start();
         loops.takeTurns(random);
@@ -111,6 +110,34 @@ class DeliveryClockTest {
         }
 
         assertEquals(3, store.maxOffset("Orders", 0));
+    }
+
+    @Test
+    void aRecallIsTooLateOnlyForWhatAClockThatWasAheadHasDelivered() {
+        long start = clock.millis();
+        long due = start + LEVEL.toMillis();
+        sendTimed(due, Map.of(PropertyKeys.UNIQUE_KEY, "early"));
+        clock.setMillis(start + Duration.ofHours(8).toMillis());
+        assertDeliveredAfter(1, 1);
+        clock.setMillis(start);
+        sendTimed(due, Map.of(PropertyKeys.UNIQUE_KEY, "waiting"));
+
+        assertEquals(List.of(false, true), List.of(recall(due, "early"), recall(due, "waiting")));
+        assertDeliveredAfter(121, 1);
+    }
+
+    private boolean recall(long dueMillis, String key) {
+        var inTime = timers.whenTakenIn("recall");
+        sendTimed(
+                dueMillis,
+                Map.of(
+                        PropertyKeys.UNIQUE_KEY,
+                        "recall",
+                        PropertyKeys.TIMER_DELETE_UNIQUE_KEY,
+                        "Orders+" + key));
+        clock.advance(Duration.ofSeconds(1));
+        loops.takeTurns(random);
+        return inTime.join();
     }
 
     @Test
