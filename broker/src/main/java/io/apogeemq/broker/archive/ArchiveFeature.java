@@ -82,7 +82,8 @@ public final class ArchiveFeature {
         }
         writer.ifPresent(it -> loop("archive", it::turn, "nothing is archived any more"));
         if (isConfigured()) {
-            loop("archive-upkeep", upkeep::turn, "archived messages no longer expire");
+            Loop loop = loop("archive-upkeep", upkeep::turn, "archived messages no longer expire");
+            store.retention().checkBeforeDeleting(() -> upkeep.surveyNow(loop::wake));
         }
         host.onStop("archive's calls", archive.objects); // first, so that no loop waits for one
         var hold =
@@ -99,10 +100,11 @@ public final class ArchiveFeature {
         core.stats().addStatusRows(this::statusRows);
     }
 
-    private void loop(String name, Loop.Turn turn, String consequence) {
+    private Loop loop(String name, Loop.Turn turn, String consequence) {
         Loop loop = host.loop(name, turn, consequence);
         host.onStart(loop::start);
         host.onStop(name, loop);
+        return loop;
     }
 
     /** Whether {@code archiveLocation} is set. */

@@ -1,12 +1,10 @@
 package io.apogeemq.broker.archive;
 
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.store.archive.ObjectName;
 import io.apogeemq.store.archive.StoredQueues;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -28,14 +26,8 @@ final class MissingObjects {
 
     private static final Logger log = LoggerFactory.getLogger(MissingObjects.class);
 
-    /** The log waits this long for the first comparison. An archive that is down must not fill the disk by that. */
-    private static final long FIRST_LOOK_NANOS = Duration.ofMinutes(1).toNanos();
-
     private final Archive archive;
     private final StoredQueues queues;
-    private final Clock clock;
-    private final long startNanos;
-    private final Set<String> unseen = ConcurrentHashMap.newKeySet(); // folders
     private final Set<String> onlyInLog =
             ConcurrentHashMap.newKeySet(); // folders that could not be set back
     private final LongAdder rescuedMessages = new LongAdder();
@@ -43,9 +35,6 @@ final class MissingObjects {
     MissingObjects(FeatureHost host, Archive archive) {
         this.archive = archive;
         this.queues = host.store().storedQueues();
-        this.clock = host.clock();
-        this.startNanos = clock.nanoTime();
-        archive.chains.all().forEach(it -> unseen.add(it.folder()));
     }
 
     /** Those that were archived again in this term, or wait for that. */
@@ -55,13 +44,9 @@ final class MissingObjects {
 
     /** Physical offset from which the log may be the only copy of archived messages; 2^63-1 if there is none. */
     long oldestNeeded() {
-        boolean isStarting = clock.nanoTime() - startNanos < FIRST_LOOK_NANOS;
         return archive.chains.all().stream()
                 .filter(it -> !it.isDeleted() && !it.isEmpty())
-                .filter(
-                        it ->
-                                (isStarting && unseen.contains(it.folder()))
-                                        || onlyInLog.contains(it.folder()))
+                .filter(it -> onlyInLog.contains(it.folder()))
                 .flatMap(
                         it ->
                                 IntStream.range(0, it.queues())
@@ -115,7 +100,6 @@ final class MissingObjects {
             } else {
                 onlyInLog.remove(chain.folder());
             }
-            unseen.remove(chain.folder());
             report(chain, holes);
         }
     }

@@ -6,6 +6,8 @@ import io.apogeemq.broker.feature.FeatureHost;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
@@ -25,6 +27,9 @@ final class Upkeep {
     private static final long BUSY_PAUSE_NANOS = Duration.ofMillis(200).toNanos();
     private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
+    /** A listing that takes longer is repeated for the log's sake only after ten times as long. */
+    private static final long LONG_SURVEY_NANOS = Duration.ofSeconds(5).toNanos();
+
     /** Held during each round and each request of an operator: a listing must not see a deletion half done. */
     final ReentrantLock lock = new ReentrantLock();
 
@@ -34,6 +39,8 @@ final class Upkeep {
     private final Expiry expiry;
     private final ForeignObjects foreign;
     private final MissingObjects missing;
+    private final AtomicReference<CompletableFuture<Void>> asked = new AtomicReference<>();
+    private volatile long restsUntilNanos;
     private long nextCheckNanos;
     private long nextProbeNanos;
     private volatile long nextSurveyNanos;
@@ -52,12 +59,26 @@ final class Upkeep {
         this.missing = missing;
         this.nextCheckNanos = host.clock().nanoTime();
         this.nextProbeNanos = nextCheckNanos;
+        this.restsUntilNanos = nextCheckNanos;
         this.nextSurveyNanos = nextCheckNanos;
     }
 
     /** Has the next round look for foreign objects. */
     void surveySoon() {
         nextSurveyNanos = host.clock().nanoTime();
+    }
+
+    /** Completes after a round with a new listing, also one that fails. Any thread. */
+    CompletableFuture<Void> surveyNow(Runnable wake) {
+        if (!host.isMaster()
+                || archive.chains.isUnused()
+                || host.clock().nanoTime() - restsUntilNanos < 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        var done = new CompletableFuture<Void>();
+        asked.set(done);
+        wake.run();
+        return done;
     }
 
     /** Call under the lock when a request has reached the archive, and no marker is left to stop this broker. */
@@ -67,8 +88,13 @@ final class Upkeep {
 
     long turn() {
         boolean isBusy = false;
+        CompletableFuture<Void> awaited =
+                host.isMaster() && isSettled() ? asked.getAndSet(null) : null;
         lock.lock();
         try {
+            if (awaited != null) {
+                surveySoon();
+            }
             long now = host.clock().nanoTime();
             if (now - nextCheckNanos >= 0) {
                 archive.objects.check();
@@ -88,6 +114,9 @@ final class Upkeep {
             archive.problems.set(ACCESS, Problems.describe(e));
         } finally {
             lock.unlock();
+            if (awaited != null) {
+                awaited.complete(null);
+            }
         }
         long pause = host.live().values().duration(RetentionKeys.CLEAN_RESOURCE_INTERVAL).toNanos();
         return Math.min(pause, isBusy ? BUSY_PAUSE_NANOS : MAX_PAUSE_NANOS);
@@ -108,6 +137,8 @@ final class Upkeep {
         if (now - nextSurveyNanos >= 0) {
             survey();
             nextSurveyNanos = now + SURVEY_NANOS;
+            long took = host.clock().nanoTime() - now;
+            restsUntilNanos = now + (took > LONG_SURVEY_NANOS ? 10 * took : 0);
         }
         return !archive.chains.isRestored() && expiry.deleteDue();
     }

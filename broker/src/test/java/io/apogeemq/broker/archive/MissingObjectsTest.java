@@ -55,6 +55,16 @@ class MissingObjectsTest {
     }
 
     @Test
+    void looksAtTheArchiveBeforeItDeletesTheLog() throws IOException {
+        archiveObjects(3);
+        remove(0, 2);
+
+        broker.deleteLog();
+
+        assertEquals(30, broker.read("T", 0).size());
+    }
+
+    @Test
     void reportsWhatTheLogLacksUntilItIsGivenUp() throws IOException {
         archiveObjects(1);
         broker.deleteLog();

@@ -22,9 +22,11 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +50,9 @@ public final class RetentionTask implements AutoCloseable {
 
     /** Interval of checks while waiting messages are carried out of the oldest files. */
     private static final Duration CARRYING_INTERVAL = Duration.ofMillis(200);
+
+    /** How long due files wait for the check of their copies. */
+    private static final long CHECK_NANOS = Duration.ofSeconds(20).toNanos();
 
     /** The log grows by at least this much before it causes an early check. */
     private static final long LEAST_GROWTH_BYTES = 1 << 20;
@@ -74,6 +79,8 @@ public final class RetentionTask implements AutoCloseable {
     private volatile long masterLogStart = LEADS;
     private volatile LongSupplier replicasFrom = () -> Long.MAX_VALUE;
     private volatile BooleanSupplier keepsUnexpired = () -> false;
+    private volatile Supplier<CompletableFuture<?>> checkCopies =
+            () -> CompletableFuture.completedFuture(null);
     private volatile DiskRoom room = DiskRoom.TIGHT; // written by: retention
     private volatile long lookAtLogEnd = Long.MAX_VALUE; // written by: retention
     private volatile RetentionConfig config;
@@ -87,6 +94,8 @@ public final class RetentionTask implements AutoCloseable {
     private long nextNanos;
     private int deletedInRound;
     private boolean waitsForHolders;
+    private CompletableFuture<?> check; // null while no file is due
+    private long checkEndNanos;
     private long nextExpiryNanos;
     private volatile String trouble = ""; // any thread reads
 
@@ -223,6 +232,16 @@ public final class RetentionTask implements AutoCloseable {
         keepsUnexpired = condition;
     }
 
+    /**
+     * Runs a check before each series of deletions, so that a holder can keep files whose other copy is
+     * gone. A disk that is near its limit does not wait for it.
+     *
+     * @param start called by the retention thread; must not block
+     */
+    public void checkBeforeDeleting(Supplier<CompletableFuture<?>> start) {
+        checkCopies = start;
+    }
+
     /** The result of the last check; does not wait for the disk. */
     public DiskRoom room() {
         return room;
@@ -297,12 +316,24 @@ public final class RetentionTask implements AutoCloseable {
 
     private Duration interval(RetentionConfig now) {
         Duration most = guard.isRefusing() ? REFUSING_INTERVAL : now.interval();
-        return Collections.min(List.of(now.interval(), waitsForHolders ? CARRYING_INTERVAL : most));
+        boolean waits = waitsForHolders || (check != null && !isChecked());
+        return Collections.min(List.of(now.interval(), waits ? CARRYING_INTERVAL : most));
     }
 
     /** Deletes at most one file; returns whether to continue at once. */
     private boolean look(RetentionConfig now) throws IOException {
+        boolean wasChecked = isChecked(); // first, since the plan must know the result
         List<RetentionPlan.Removal> plan = plan(now);
+        if (!plan.isEmpty() && !wasChecked && room == DiskRoom.AMPLE) {
+            if (check == null) {
+                check = checkCopies.get();
+                checkEndNanos = clock.nanoTime() + CHECK_NANOS;
+            }
+            return isChecked() && look(now);
+        }
+        if (plan.isEmpty()) {
+            check = null;
+        }
         if (!plan.isEmpty() && deletedInRound < now.mostFilesPerRound()) {
             delete(plan.get(0));
             return true;
@@ -318,6 +349,10 @@ public final class RetentionTask implements AutoCloseable {
         }
         expireMessages(now);
         return isRequestUnfinished;
+    }
+
+    private boolean isChecked() {
+        return check != null && (check.isDone() || clock.nanoTime() - checkEndNanos >= 0);
     }
 
     private void expireMessages(RetentionConfig now) {
