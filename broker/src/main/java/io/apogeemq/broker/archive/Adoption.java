@@ -1,9 +1,7 @@
 package io.apogeemq.broker.archive;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import io.apogeemq.store.archive.FoundChain;
 import io.apogeemq.store.archive.ObjectIndex;
 import java.io.IOException;
@@ -24,7 +22,7 @@ record Adoption(Chain chain, TopicConfig topic) {
         FoundChain.Span newest = spans.get(spans.size() - 1);
         ObjectIndex first = archive.reader.index(oldest.nameOf(oldest.from()));
         ObjectIndex last = archive.reader.index(newest.nameOf(newest.end() - 1));
-        TopicConfig topic = TopicConfigJson.fromJson(last.topicSettings().getBytes(UTF_8));
+        TopicConfig topic = RaisedRetentions.lastTopic(archive, folder, last);
         List<Long> firstOffsets = new ArrayList<>(Chain.firstOffsetsIn(first));
         while (firstOffsets.size() < last.nextOffsets().size()) {
             firstOffsets.add(0L); // a queue that was added later

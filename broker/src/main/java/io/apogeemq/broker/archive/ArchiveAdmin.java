@@ -14,6 +14,7 @@ import io.apogeemq.remoting.protocol.admin.ArchiveChangeHeader;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.archive.DamagedObject;
 import io.apogeemq.store.replica.NextOffset;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -256,9 +257,43 @@ final class ArchiveAdmin {
 
     private void release() throws IOException {
         if (!archive.place.isEmpty()) {
+            if (archive.chains.isRestored()) {
+                for (Chain chain : archive.chains.all()) {
+                    raiseRetention(chain);
+                }
+            }
             archive.takeovers.overrule();
             upkeep.noteAccess();
         }
         journal.change(archive.chains::entriesForRelease);
+    }
+
+    /** The original may have raised it after the backup. */
+    private void raiseRetention(Chain chain) throws IOException {
+        long millis;
+        try {
+            millis =
+                    Adoption.of(archive, chain.folder())
+                            .map(Adoption::chain)
+                            .filter(it -> it.end() > chain.end())
+                            .map(Chain::retentionMillis)
+                            .orElse(RaisedRetentions.marked(archive, chain.folder()));
+        } catch (DamagedObject e) {
+            log.warn(
+                    "the archive can't tell the last retention, check it topic={}",
+                    chain.topic(),
+                    e);
+            return;
+        }
+        if (!chain.isDeleted() && millis > chain.retentionMillis()) {
+            journal.change(
+                    () ->
+                            core.topics()
+                                    .configs()
+                                    .find(chain.topic())
+                                    .map(it -> RaisedRetentions.atLeast(it, millis))
+                                    .map(core.topics()::entriesForCreating)
+                                    .orElse(List.of()));
+        }
     }
 }

@@ -6,7 +6,6 @@ import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.SysFlag;
-import io.apogeemq.common.topic.Retention;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -24,9 +23,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Appends to a restored topic what its original archived after the backup. The objects themselves can't join the chain:
@@ -89,12 +86,8 @@ final class LaterMessages {
     /** The topic gets the queues and the longer retention that its original has got since the backup. */
     private List<StateEntry> entriesForTopic() {
         TopicConfig topic = restoredTopic().orElseThrow(() -> unfinished("it was deleted"));
-        Map<String, String> attributes = new TreeMap<>(topic.attributes());
-        if (ChainTable.retentionMillis(original) > ChainTable.retentionMillis(topic)) {
-            attributes.put(Retention.ATTRIBUTE, original.attributes().get(Retention.ATTRIBUTE));
-        }
         TopicConfig wanted =
-                topic.withAttributes(attributes)
+                RaisedRetentions.atLeast(topic, ChainTable.retentionMillis(original))
                         .withQueueNums(
                                 Math.max(topic.readQueueNums(), original.readQueueNums()),
                                 Math.max(topic.writeQueueNums(), original.writeQueueNums()));

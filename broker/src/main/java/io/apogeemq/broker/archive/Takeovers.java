@@ -42,9 +42,9 @@ final class Takeovers {
         return name.startsWith(folder);
     }
 
-    /** A name for trial uploads. Among the markers, no release takes it for a foreign object. */
-    String probeName() {
-        return folder + "probe";
+    /** Also for other objects without messages: no release takes one in it for a foreign object. */
+    String folder() {
+        return folder;
     }
 
     /** Enough before an upload: nothing is overwritten, and a term that began before the switch is the older one. */

@@ -94,12 +94,7 @@ final class Unarchived {
     TopicConfig withKeptRetention(TopicConfig topic) {
         long millis =
                 archive.chains.ofTopic(topic.topicName()).map(Chain::retentionMillis).orElse(0L);
-        if (millis == 0 || Retention.of(topic).isPresent()) {
-            return topic;
-        }
-        Map<String, String> attributes = new TreeMap<>(topic.attributes());
-        attributes.put(Retention.ATTRIBUTE, Retention.text(Duration.ofMillis(millis)));
-        return topic.withAttributes(attributes);
+        return Retention.of(topic).isPresent() ? topic : RaisedRetentions.atLeast(topic, millis);
     }
 
     Duration logRetention() {

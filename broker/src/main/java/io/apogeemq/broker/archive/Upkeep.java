@@ -37,6 +37,7 @@ final class Upkeep {
     private final FeatureHost host;
     private final Archive archive;
     private final Expiry expiry;
+    private final RaisedRetentions retentions;
     private final ForeignObjects foreign;
     private final MissingObjects missing;
     private final AtomicReference<CompletableFuture<Void>> asked = new AtomicReference<>();
@@ -55,6 +56,7 @@ final class Upkeep {
         this.host = core.host();
         this.archive = archive;
         this.expiry = new Expiry(core, archive, unarchived);
+        this.retentions = new RaisedRetentions(archive);
         this.foreign = foreign;
         this.missing = missing;
         this.nextCheckNanos = host.clock().nanoTime();
@@ -149,7 +151,7 @@ final class Upkeep {
             return;
         }
         try {
-            archive.objects.checkWritable(archive.takeovers.probeName());
+            archive.objects.checkWritable(archive.takeovers.folder() + "probe");
             archive.problems.clear(WRITABLE);
             nextProbeNanos = now + SURVEY_NANOS;
         } catch (IOException e) {
@@ -175,6 +177,9 @@ final class Upkeep {
         String key = CHAIN + chain.folder();
         try {
             expiry.expire(chain);
+            if (!archive.chains.isRestored()) {
+                retentions.note(chain);
+            }
         } catch (IOException e) {
             archive.problems.set(key, Problems.describe(e));
             return;

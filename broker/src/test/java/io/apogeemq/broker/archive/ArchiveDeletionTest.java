@@ -89,17 +89,28 @@ class ArchiveDeletionTest {
     }
 
     @Test
-    void anAdoptionWithAnOutdatedRetentionCanBeCorrected() {
-        broker.setRetention("T", "3000d");
+    void anAdoptionKnowsARetentionThatWasRaisedAfterTheLastObject() {
+        broker.setRetention("T", "9000d");
+        awaitMarker(9000);
+        broker.setRetention("T", "732d");
+        awaitMarker(732);
         broker.close();
         broker = new ArchivingBroker(directory.resolve("empty"), archive);
-        broker.fixture.skip(TWO_YEARS);
+        broker.fixture.skip(TWO_YEARS.plusHours(60));
+
         succeeds(broker.change("adopt", whole.folder()));
-        awaitObjects(0);
 
-        broker.setRetention("T", "3000d");
+        until(() -> broker.status("T").objects() < 3);
+        assertEquals(200, broker.read("T", 100).size());
+        assertEquals(List.of(), broker.status().foreign());
+    }
 
-        awaitAllMessages();
+    private void awaitMarker(int days) {
+        String end = "-" + Duration.ofDays(days).toMillis() + ".retention";
+        until(
+                () ->
+                        broker.files().stream().anyMatch(it -> it.endsWith(end))
+                                && broker.files().size() == 4);
     }
 
     @Test

@@ -71,8 +71,8 @@ class ArchiveUpkeepTest {
 
     @Test
     void aLongerRetentionKeepsObjectsAndALostTableOfTopicsDeletesNone() throws IOException {
-        broker.create("T", 2, "+retention=20d");
         List<String> files = broker.files();
+        broker.create("T", 2, "+retention=20d");
         broker.close();
         Files.delete(directory.resolve("store/data/store/config/topics.json"));
         Files.deleteIfExists(directory.resolve("store/data/store/config/topics.json.bak"));
@@ -83,7 +83,7 @@ class ArchiveUpkeepTest {
         broker.fixture.restartAfter(Duration.ofDays(15));
         broker.awaitProblem("has lost its attribute");
 
-        assertEquals(files, broker.files());
+        assertEquals(files, broker.files().stream().filter(it -> it.endsWith(".apa")).toList());
         assertEquals(files.size(), broker.status("T").objects());
     }
 

@@ -241,7 +241,37 @@ class ArchivingClusterTest {
         awaitArchived(b);
         assertEquals(sent, dump(0));
         assertEquals(sent.subList(10, 30), traffic.consumeAndCommit("G", 20));
-        assertTrue(group.admin("timerList", "-b", b.address()).contains("Orders"));
+        group.stop("b");
+        group.setTime(System.currentTimeMillis() + Duration.ofHours(1).toMillis());
+        lead("b");
+        assertEquals(List.of("timer"), traffic.consumeAndCommit("G", 1));
+    }
+
+    @Test
+    void aReleaseKeepsARetentionThatWasRaisedAfterTheBackup() {
+        createTopicAndArchive(lead("a"));
+        group.admin("backup", "-c", "Cluster", "-d", directory + "/backups");
+        group.admin("updateTopic", "-c", "Cluster", "-t", "Orders", "-a", "+retention=3000d");
+        await().ignoreExceptions()
+                .until(
+                        () ->
+                                objects().stream()
+                                        .anyMatch(it -> it.toString().endsWith(".retention")));
+        group.stop("a");
+        restore();
+        BrokerServer b = lead("b");
+
+        group.admin("archiveRelease", "-b", b.address());
+
+        assertEquals(
+                "3000d",
+                admin.cluster()
+                        .contents(b.address())
+                        .topic("Orders")
+                        .orElseThrow()
+                        .attributes()
+                        .get("retention"));
+        assertEquals(sent, dump(0));
     }
 
     private void restore() {
