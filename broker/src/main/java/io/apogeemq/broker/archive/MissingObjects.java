@@ -1,7 +1,6 @@
 package io.apogeemq.broker.archive;
 
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.store.archive.ObjectName;
 import io.apogeemq.store.archive.StoredQueues;
 import java.io.IOException;
@@ -158,12 +157,7 @@ final class MissingObjects {
             archive.chains.update(chain.folder(), it -> it.allExpired().deletedBelow(it.end()));
             return;
         }
-        List<Hole> holes = holesNow(chain);
-        if (holes.isEmpty()) {
-            throw RequestRefused.invalid(
-                    "nothing was changed: no object is missing in '" + chain.folder() + "'");
-        }
-        for (Hole hole : rescue(chain, holes)) {
+        for (Hole hole : rescue(chain, holesNow(chain))) {
             long end = hole.objects().end();
             if (hole.objects().from() == chain.first()) {
                 Chain now = archive.chains.inFolder(chain.folder()).orElseThrow();

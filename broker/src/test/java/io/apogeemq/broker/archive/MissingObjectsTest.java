@@ -3,7 +3,6 @@ package io.apogeemq.broker.archive;
 import static io.apogeemq.broker.archive.ArchivingBroker.succeeds;
 import static io.apogeemq.broker.archive.ArchivingBroker.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.remoting.code.ResponseCode;
 import java.io.IOException;
@@ -84,7 +83,7 @@ class MissingObjectsTest {
         assertEquals(ResponseCode.SYSTEM_BUSY, broker.fixture.pull("T", 0, 0).code());
 
         succeeds(broker.change("forget", folder));
-        assertTrue(broker.change("forget", folder).remark().contains("no object is missing"));
+        succeeds(broker.change("forget", folder)); // as after a lost answer
         assertEquals(List.of(), broker.status().problems());
         assertEquals(10, broker.fixture.pull("T", 0, 0).number("nextBeginOffset"));
         assertEquals(20, broker.read("T", 10).size());
