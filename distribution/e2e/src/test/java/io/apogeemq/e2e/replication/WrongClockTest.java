@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.topic.MessageQueue;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -58,6 +60,29 @@ class WrongClockTest extends TwoSites {
 
         assertEquals(1, restoredUntil(early));
         assertEquals(13, restoredUntil(late));
+    }
+
+    @Test
+    void theSuccessorOfAMasterWhoseClockWasAheadHasTheRightTimes() {
+        east.setTime(System.currentTimeMillis() + Duration.ofHours(8).toMillis());
+        BrokerServer a = east.startElected("a");
+        east.awaitMaster(a, 0);
+        east.setTime(System.currentTimeMillis());
+        BrokerServer b = east.startElected("b");
+        east.awaitSuccessor(a);
+        east.admin("updateTopic", "-b", a.address(), "-t", "Orders", "-r", "1", "-w", "1");
+        long start = aMomentAgo();
+        send(east, 3);
+
+        east.stop("a");
+        east.awaitMaster(b, 0);
+        send(east, 7);
+        long between = aMomentAgo();
+        send(east, 5);
+
+        var queue = new MessageQueue("Orders", "group", 0);
+        assertEquals(0, admin.reader("Orders").offsetAt(queue, start));
+        assertEquals(10, admin.reader("Orders").offsetAt(queue, between));
     }
 
     private BrokerServer startWithClockOff(int hours) {
