@@ -374,6 +374,23 @@ public final class MessageStore
         return parts.opened.timeSteps().ageMillis(physicalOffset, storeTimestamp, now());
     }
 
+    /** The same for a message of a queue; {@link #NONE} if it can't be read. */
+    public long ageMillis(String topic, int queueId, long queueOffset) {
+        long stored = storeTimestamp(topic, queueId, queueOffset);
+        if (stored == NONE) {
+            return NONE;
+        }
+        return hasClockSteppedSince(offsets().min())
+                ? ageMillis(physicalOffset(topic, queueId, queueOffset), stored)
+                : Math.max(0, parts.clock.millis() - stored);
+    }
+
+    /** The age of the oldest record; 0 if the log is empty. */
+    public long logAgeMillis() {
+        long stored = earliestStoreTimestamp();
+        return stored == NONE ? 0 : ageMillis(offsets().min(), stored);
+    }
+
     /** Whether a record's store time can't be compared with later ones, or with {@link #now}. */
     public boolean hasClockSteppedSince(long physicalOffset) {
         return parts.opened.timeSteps().upTo(now()).hasStepAfter(physicalOffset);

@@ -398,14 +398,8 @@ final class LagCalculator {
     }
 
     private OptionalLong age(String topic, int queueId, long queueOffset) {
-        long stored = store.storeTimestamp(topic, queueId, queueOffset);
-        if (stored == MessageStore.NONE) {
-            return UNKNOWN;
-        }
-        return OptionalLong.of(
-                store.hasClockSteppedSince(store.offsets().min())
-                        ? store.ageMillis(store.physicalOffset(topic, queueId, queueOffset), stored)
-                        : Math.max(0, host.clock().millis() - stored));
+        long age = store.ageMillis(topic, queueId, queueOffset);
+        return age == MessageStore.NONE ? UNKNOWN : OptionalLong.of(age);
     }
 
     /** If the archive does not tell the age, that of the log stands in: an age of 0 would end the alerts. */
@@ -414,8 +408,7 @@ final class LagCalculator {
         if (known.isPresent() || queueOffset >= store.logMinOffset(topic, queueId)) {
             return known.orElse(0);
         }
-        long earliest = store.earliestStoreTimestamp();
-        return earliest == MessageStore.NONE ? 0 : Math.max(0, host.clock().millis() - earliest);
+        return store.logAgeMillis();
     }
 
     /** Offsets below the first message of a topic that was created again never had one for this group. */
@@ -598,8 +591,9 @@ final class LagCalculator {
 
         private long retention(String topic, QueueLag queue, RetentionForecast now) {
             long offset = queue.progress().consumerOffset();
-            long stored = store.storeTimestamp(topic, queue.queueId(), offset); // just deleted: -1
+            long shown = store.storeTimestamp(topic, queue.queueId(), offset); // just deleted: -1
             long at = store.physicalOffset(topic, queue.queueId(), offset);
+            long stored = store.timeline().orderedTime(at, shown);
             boolean isInNewestFile = at / logFileBytes == store.offsets().max() / logFileBytes;
             long ofFile = isInNewestFile ? now.ofNewestFile() : now.ofMessage(stored);
             Optional<Duration> own = topics.find(topic).flatMap(Retention::of);

@@ -44,7 +44,7 @@ final class StoreMetrics {
         scrape.add(Metric.LOG_REPAIRED_BYTES, (double) repaired.bytes());
         scrape.add(Metric.LOG_REPAIR_TIME, repaired.lastTook().toNanos() / 1e9);
         scrape.add(Metric.LOG_UNREPAIRED_BYTES, (double) store.repairs().reports().lostBytes());
-        add(Metric.RESERVE_TIME, age(store.earliestStoreTimestamp()));
+        add(Metric.RESERVE_TIME, store.logAgeMillis());
         try {
             DiskUsage logDisk = store.retention().logDisk();
             DiskUsage rootDisk = store.retention().rootDisk();
@@ -85,7 +85,7 @@ final class StoreMetrics {
         long end = store.maxOffset(queue, 0);
         long unscheduled = timers.notTakenIn();
         add(Metric.TIMER_ENQUEUE_LAG, unscheduled);
-        add(Metric.TIMER_ENQUEUE_LATENCY, age(store.storeTimestamp(queue, 0, end - unscheduled)));
+        add(Metric.TIMER_ENQUEUE_LATENCY, store.ageMillis(queue, 0, end - unscheduled));
         add(Metric.TIMER_DEQUEUE_LAG, timers.waiting());
         add(Metric.TIMER_DEQUEUE_LATENCY, timers.stats().secondsBehind() * 1000);
         add(Metric.TIMING_MESSAGES, timers.waiting() + unscheduled, queue);
@@ -97,10 +97,6 @@ final class StoreMetrics {
             add(Metric.TIMERS_ENQUEUED, counts.takenIn().get(), topic.getKey());
             add(Metric.TIMERS_DEQUEUED, counts.delivered().get(), topic.getKey());
         }
-    }
-
-    private long age(long storeTimestamp) {
-        return storeTimestamp == MessageStore.NONE ? 0 : host.clock().millis() - storeTimestamp;
     }
 
     /** Two positions that are read one after the other can have a difference below 0. */

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.topic.TopicConfigs;
-import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -16,7 +15,6 @@ import io.apogeemq.remoting.protocol.admin.QueueTimeSpan;
 import io.apogeemq.remoting.protocol.group.GroupTopicHeader;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
@@ -35,9 +33,8 @@ final class QueueAdmin {
     private final TopicConfigs topics;
     private final ConsumerGroups consumers;
     private final ConsumerOffsets offsets;
-    private final MessageReads store;
+    private final MessageStore store;
     private final String brokerName;
-    private final Clock clock;
 
     QueueAdmin(
             FeatureHost host,
@@ -49,7 +46,6 @@ final class QueueAdmin {
         this.offsets = requireNonNull(offsets, "offsets");
         this.store = host.store();
         this.brokerName = host.identity().brokerName();
-        this.clock = host.clock();
     }
 
     /** Handles QUERY_CONSUME_TIME_SPAN (303). */
@@ -72,13 +68,12 @@ final class QueueAdmin {
         long min = store.minOffset(topic, queueId);
         long max = store.maxOffset(topic, queueId);
         long next = Math.max(min, Math.min(max, offsets.committed(group, topic, queueId)));
-        long waitingSince = store.storeTimestamp(topic, queueId, next);
         return new QueueTimeSpan(
                 new MessageQueue(topic, brokerName, queueId),
                 store.storeTimestamp(topic, queueId, min),
                 store.storeTimestamp(topic, queueId, Math.max(min, max - 1)),
                 store.storeTimestamp(topic, queueId, Math.max(min, next - 1)),
-                waitingSince == MessageStore.NONE ? 0 : Math.max(0, clock.millis() - waitingSince));
+                Math.max(0, store.ageMillis(topic, queueId, next)));
     }
 
     /** Handles QUERY_CONSUME_QUEUE (321). An index outside the queue gets its bounds and no entries. */

@@ -9,8 +9,10 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.GetConsumeStatsRequestHeader;
+import io.apogeemq.remoting.protocol.admin.QueueTimeSpan;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
 import io.apogeemq.remoting.protocol.lag.Lag;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -112,6 +115,19 @@ class LagTest {
         for (int offset : new int[] {0, 5}) {
             group.commit("T", 0, offset);
             assertEquals(1, group.in("T").lag().oldestAgeMillis().orElseThrow() / HOUR);
+            byte[] spans =
+                    broker.call(
+                                    RequestCode.QUERY_CONSUME_TIME_SPAN,
+                                    out -> Map.of("topic", "T", "group", "CG").forEach(out::put))
+                            .body();
+            assertEquals(
+                    1,
+                    WireJson.object(spans)
+                                    .arrayOrEmpty("consumeTimeSpanSet")
+                                    .toObjects(QueueTimeSpan::read)
+                                    .get(0)
+                                    .delayMillis()
+                            / HOUR);
         }
     }
 
