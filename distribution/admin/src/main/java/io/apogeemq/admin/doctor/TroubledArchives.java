@@ -24,11 +24,16 @@ final class TroubledArchives implements Check {
                             .text("problem", problem)
                             .command("brokerStatus", "-b", address));
         }
+        long foreign = status.number("apogee.archiveForeignObjects").orElse(0.0).longValue();
         if (Boolean.parseBoolean(status.text("apogee.archiveRestored"))) {
-            findings.add(
+            var restored =
                     Finding.of(Kind.ARCHIVE_FAILS, Severity.WARNING, broker.about())
-                            .variant("restored")
-                            .command("archiveRelease", "-b", address));
+                            .variant("restored");
+            // After the release, nothing can be adopted into the restored topics.
+            findings.add(
+                    foreign > 0
+                            ? restored.command("archiveAdopt", "-b", address, "--all")
+                            : restored.command("archiveRelease", "-b", address));
         }
         String expired = status.text("apogee.archiveMostlyExpired");
         if (!expired.isEmpty()) {
@@ -52,7 +57,6 @@ final class TroubledArchives implements Check {
                             .variant("skipped")
                             .count("messages", skipped));
         }
-        long foreign = status.number("apogee.archiveForeignObjects").orElse(0.0).longValue();
         if (foreign > 0) {
             findings.add(
                     Finding.of(Kind.FOREIGN_OBJECTS, Severity.NOTE, broker.about())

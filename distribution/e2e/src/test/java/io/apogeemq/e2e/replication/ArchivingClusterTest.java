@@ -151,7 +151,7 @@ class ArchivingClusterTest {
         BrokerServer b = lead("b");
         send(5);
         String folder = status(b).foreign().get(0).folder();
-        assertTrue(run("doctor").out().contains("archiveRelease"));
+        until(() -> run("doctor").out().contains("mqadmin archiveAdopt"));
         assertTrue(
                 run("archiveRemove", "-b", b.address(), "-f", folder)
                         .err()
