@@ -13,9 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Runs calls to the archive on threads of their own, and turns their failures into errors for clients.
@@ -112,20 +109,14 @@ final class Fetches {
     /** Waits for a result; the call goes on if that takes too long, and fills the caches. */
     <T> T await(CompletableFuture<T> result, Duration longest) {
         boolean isPatient = clock.nanoTime() - patientFromNanos >= 0;
-        try {
-            return result.get(
-                    (isPatient ? longest : SHORT_PATIENCE).toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException e) {
+        clock.awaitEnd(result, isPatient ? longest : SHORT_PATIENCE);
+        if (result.isDone()) {
             return ArchiveNotReady.resultOf(result);
-        } catch (TimeoutException e) {
-            if (isPatient && longest.equals(PATIENCE)) {
-                patientFromNanos = clock.nanoTime() + IMPATIENT_FOR.toNanos();
-            }
-            throw new ArchiveNotReady(result);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ArchiveNotReady(result);
         }
+        if (isPatient && longest.equals(PATIENCE)) {
+            patientFromNanos = clock.nanoTime() + IMPATIENT_FOR.toNanos();
+        }
+        throw new ArchiveNotReady(result);
     }
 
     <T> T await(CompletableFuture<T> result) {

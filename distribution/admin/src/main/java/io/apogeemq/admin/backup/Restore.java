@@ -32,9 +32,16 @@ public final class Restore {
     private final StoreLayout layout;
     private final Path marker;
     private final PrintStream out;
+    private final Clock clock;
 
     /** @param layout its directories must be empty or absent */
     public Restore(BackupFolder folder, StoreLayout layout, PrintStream out) {
+        this(folder, layout, out, Clock.SYSTEM);
+    }
+
+    /** The same with the caller's clock, for the simulation. */
+    public Restore(BackupFolder folder, StoreLayout layout, PrintStream out, Clock clock) {
+        this.clock = clock;
         this.folder = folder;
         this.layout =
                 new StoreLayout(
@@ -126,8 +133,7 @@ public final class Restore {
         new QueueRegistry(files, layout.queuesFile())
                 .write(new QueueRegistry.Content(0, "", List.of(), tables.deletions(logEnd)));
         long damagedBytes;
-        try (MessageStore store =
-                MessageStore.open(config.store(), ArrivalListener.NONE, Clock.SYSTEM)) {
+        try (MessageStore store = MessageStore.open(config.store(), ArrivalListener.NONE, clock)) {
             tables.write(store, config.configDir());
             damagedBytes =
                     store.damage().skippedBytes() + Math.max(0, logEnd - store.offsets().max());

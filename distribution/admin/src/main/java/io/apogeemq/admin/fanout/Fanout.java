@@ -19,15 +19,24 @@ public final class Fanout {
     private static final int MAX_THREADS = 64;
     private static final int IDLE_SECONDS = 10;
 
-    private final Executor threads =
-            new ThreadPoolExecutor(
-                    0,
-                    MAX_THREADS,
-                    IDLE_SECONDS,
-                    TimeUnit.SECONDS,
-                    new SynchronousQueue<>(),
-                    Fanout::daemon,
-                    new ThreadPoolExecutor.CallerRunsPolicy());
+    private final Executor threads;
+
+    public Fanout() {
+        this(
+                new ThreadPoolExecutor(
+                        0,
+                        MAX_THREADS,
+                        IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new SynchronousQueue<>(),
+                        Fanout::daemon,
+                        new ThreadPoolExecutor.CallerRunsPolicy()));
+    }
+
+    /** Asks on the caller's threads, for the simulation. */
+    public Fanout(Executor threads) {
+        this.threads = threads;
+    }
 
     /** The answers, in the order of the servers. A question must time out by itself; what it throws is thrown here. */
     public <S, R> List<R> each(List<S> servers, Function<S, R> question) {
