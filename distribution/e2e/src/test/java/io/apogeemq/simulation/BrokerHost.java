@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,8 +31,8 @@ final class BrokerHost {
     static final String NAME = "group";
 
     private static final Logger log = LoggerFactory.getLogger(BrokerHost.class);
-    private static final Path STORE = Path.of("/store");
-    private static final int LOG_FILE_BYTES = 70 * 1024;
+    static final Path STORE = Path.of("/store");
+    static final int LOG_FILE_BYTES = 70 * 1024;
     private static final List<String> SETTINGS =
             List.of(
                     "brokerClusterName=" + CLUSTER,
@@ -55,13 +56,15 @@ final class BrokerHost {
     private final Network network;
     private final Layout layout;
     private final List<String> settings;
-    private final String ip;
+    private String ip;
+    private Duration clockError = Duration.ZERO;
     private SimulatedDisk disk;
     private SimulatedProcess process;
     private BrokerServer broker; // null until it is started, and while it stops
     private boolean isConfiguredMaster;
     private boolean isDown = true;
     private int starts;
+    private boolean wasRefused;
     private boolean hasLostPages;
     private boolean isStale;
     private long spoiledUntil = -1;
@@ -106,17 +109,20 @@ final class BrokerHost {
         network.setPower(ip, true);
         process = new SimulatedProcess(time, network, ip);
         process.haltWhen(disk::isOff);
+        process.setClockError(clockError);
         process.run(
                 () -> {
                     try {
                         BrokerServer opened = new BrokerServer(config(), process, disk);
                         opened.start();
                         broker = opened;
+                        wasRefused = false;
                     } catch (MqException
                             | StoreException
                             | UncheckedIOException
                             | CompletionException e) {
                         log.info("the broker does not start", e);
+                        wasRefused = true;
                         kill(Timeline.SECOND);
                     }
                 });
@@ -152,6 +158,18 @@ final class BrokerHost {
         isConfiguredMaster = isMaster;
     }
 
+    /** Is killed, and starts again at another address. */
+    void moveTo(String newIp, long downNanos) {
+        kill(downNanos);
+        ip = newIp;
+    }
+
+    /** The error outlasts restarts. */
+    void setClockError(Duration error) {
+        clockError = error;
+        process.setClockError(error);
+    }
+
     /** What the guide says for a slave that is to give up confirmed messages. */
     void forgetConfirmed() {
         kill(0);
@@ -162,6 +180,7 @@ final class BrokerHost {
     void replaceDisk(SimulatedDisk other) {
         kill(0);
         disk = other;
+        wasRefused = false;
         isStale = true;
     }
 
@@ -200,6 +219,11 @@ final class BrokerHost {
 
     boolean hadSpoiledDiskSince(long moment) {
         return spoiledUntil >= moment;
+    }
+
+    /** Whether its last start on this disk has failed. */
+    boolean wasRefused() {
+        return wasRefused;
     }
 
     boolean isDown() {

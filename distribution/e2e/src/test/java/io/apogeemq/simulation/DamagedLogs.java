@@ -1,6 +1,7 @@
 package io.apogeemq.simulation;
 
 import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.store.crash.SimulatedDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,11 +23,26 @@ final class DamagedLogs {
     private static final long PATIENCE = 30 * Timeline.SECOND;
     private static final int PAGE_BYTES = 4096;
 
-    private enum Kind {
+    enum Kind {
         CHANGED_BYTE,
         ZEROED_PAGE,
         LOST_FILE,
-        SHORTENED_FILE
+        SHORTENED_FILE;
+
+        void strike(SimulatedDisk disk, Path file, int position) {
+            byte[] bytes = disk.bytesOf(file);
+            switch (this) {
+                case CHANGED_BYTE ->
+                        disk.damage(file, position, new byte[] {(byte) ~bytes[position]});
+                case ZEROED_PAGE ->
+                        disk.damage(
+                                file,
+                                position,
+                                new byte[Math.min(PAGE_BYTES, bytes.length - position)]);
+                case LOST_FILE -> disk.remove(file);
+                case SHORTENED_FILE -> disk.truncate(file, position);
+            }
+        }
     }
 
     private final Timeline time;
@@ -107,25 +123,10 @@ final class DamagedLogs {
         Kind kind = hit.kind();
         long file = hit.file();
         int position = hit.position();
-        ByteBuffer bytes = broker.log().get(file);
         log.info("FAULT {} broker={} file={} position={}", kind, broker, file, position);
         Path path = BrokerHost.logFile(file);
         broker.restartWith(
-                time.random().nextLong(LONGEST_DOWN),
-                disk -> {
-                    switch (kind) {
-                        case CHANGED_BYTE ->
-                                disk.damage(
-                                        path, position, new byte[] {(byte) ~bytes.get(position)});
-                        case ZEROED_PAGE ->
-                                disk.damage(
-                                        path,
-                                        position,
-                                        new byte[Math.min(PAGE_BYTES, bytes.limit() - position)]);
-                        case LOST_FILE -> disk.remove(path);
-                        case SHORTENED_FILE -> disk.truncate(path, position);
-                    }
-                });
+                time.random().nextLong(LONGEST_DOWN), disk -> kind.strike(disk, path, position));
     }
 
     /** Where records begin and end. Nothing reads the bytes behind the header of a filler. */

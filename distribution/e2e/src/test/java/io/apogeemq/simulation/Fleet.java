@@ -83,7 +83,7 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    private static void serveRoutes(SimulatedProcess process) {
+    static void serveRoutes(SimulatedProcess process) {
         var registry = new RegistryThread(process.scheduler("registry"));
         var liveness = new BrokerLiveness(process);
         var routes = new RouteTable(liveness, RegistryLimits.forHeap(1L << 28));
@@ -129,7 +129,7 @@ final class Fleet implements AutoCloseable {
     // ---- the machines of clients
 
     Terminal terminal() {
-        var terminal = new Terminal(time, network, nextHost(), unusedLoops);
+        var terminal = new Terminal(time, network, nextHost(), NameServer.ADDRESS, unusedLoops);
         terminals.add(terminal);
         return terminal;
     }

@@ -164,10 +164,19 @@ final class Producers {
 
     static RemotingCommand request(
             long bornMillis, int sysFlag, MessageProperties.Builder properties, String body) {
+        return request(TOPIC, bornMillis, sysFlag, properties, body);
+    }
+
+    static RemotingCommand request(
+            String topic,
+            long bornMillis,
+            int sysFlag,
+            MessageProperties.Builder properties,
+            String body) {
         SendMessageRequestHeader header =
                 new SendMessageRequestHeader(
                         GROUP,
-                        TOPIC,
+                        topic,
                         "TBW102",
                         1,
                         0,

@@ -87,11 +87,15 @@ final class Reader {
 
     /** A pull; with the flag it commits what lies before. */
     static RemotingCommand request(String group, long offset, int flags) {
+        return request(group, Producers.TOPIC, offset, flags);
+    }
+
+    static RemotingCommand request(String group, String topic, long offset, int flags) {
         return RemotingCommand.request(
                 RequestCode.PULL_MESSAGE,
                 new PullMessageRequestHeader(
                         group,
-                        Producers.TOPIC,
+                        topic,
                         0,
                         offset,
                         1000,

@@ -39,6 +39,7 @@ final class SimulatedProcess implements Machine, Clock {
     private final Map<String, Long> stalledUntil = new HashMap<>(); // by thread
     private BooleanSupplier isStruck = () -> false;
     private long frozenUntil;
+    private long clockErrorMillis;
     private boolean isDead;
 
     SimulatedProcess(Timeline time, Network network, String host) {
@@ -73,6 +74,10 @@ final class SimulatedProcess implements Machine, Clock {
         frozenUntil = time.now() + nanos;
     }
 
+    void setClockError(Duration error) {
+        clockErrorMillis = error.toMillis();
+    }
+
     /** Delays one thread, as a slow disk or a busy machine does. */
     void stall(String thread, long nanos) {
         stalledUntil.put(thread, time.now() + nanos);
@@ -87,7 +92,7 @@ final class SimulatedProcess implements Machine, Clock {
 
     @Override
     public long millis() {
-        return START_MILLIS + (nanoTime() - nanoOrigin) / Timeline.MILLISECOND;
+        return START_MILLIS + clockErrorMillis + (nanoTime() - nanoOrigin) / Timeline.MILLISECOND;
     }
 
     @Override

@@ -27,13 +27,13 @@ final class Terminal implements Caller {
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
 
     /** @param unused io threads, which a client wants even without sockets */
-    Terminal(Timeline time, Network network, String host, EventLoops unused) {
+    Terminal(Timeline time, Network network, String host, String nameServer, EventLoops unused) {
         this.time = time;
         this.process = new SimulatedProcess(time, network, host);
         this.client = process.client();
         var settings =
                 ClientConnections.builder()
-                        .nameServers(NameServer.ADDRESS)
+                        .nameServers(nameServer)
                         .eventLoops(unused)
                         .clock(process);
         this.admin =

@@ -1,0 +1,42 @@
+package io.apogeemq.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.e2e.Nightly;
+import io.apogeemq.store.crash.SeedRuns;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Plays mishaps at two sites with an archive. {@code -Dcrash.seed} plays one seed again, with all commands and logs;
+ * {@code -Dcrash.mishaps} and {@code -Dcrash.firstSeed} choose others.
+ */
+class MishapsTest {
+    private static final int SEEDS = 10;
+
+    @Test
+    void noServerMakesAMishapWorse() {
+        Long replayed = Long.getLong("crash.seed");
+        if (replayed != null) {
+            MishapScenario.play(replayed, true);
+            return;
+        }
+        SeedRuns.playFixed(
+                "mishaps",
+                SEEDS,
+                seed -> {
+                    MishapScenario.play(seed, false);
+                    return 1;
+                });
+    }
+
+    @Test
+    @Nightly
+    void aSeedAlwaysHasTheSameHistory() {
+        for (long seed = 1; seed <= 20; seed++) {
+            assertEquals(
+                    MishapScenario.play(seed, false),
+                    MishapScenario.play(seed, false),
+                    "seed " + seed);
+        }
+    }
+}
