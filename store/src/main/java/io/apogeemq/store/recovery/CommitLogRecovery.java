@@ -105,6 +105,16 @@ final class CommitLogRecovery {
         do {
             end = read(resumeAt, dispatchFrom, trustEmptyTail);
         } while (end == REPAIRED);
+        return beforeGap(end);
+    }
+
+    /** A file without records, such as the one made in advance, does not continue the log behind a lost file. */
+    private long beforeGap(long end) {
+        for (int i = segments.fileCount() - 1; i >= 0; i--) {
+            if (segments.file(i).firstOffset() < end) {
+                return Math.min(end, segments.file(i).endOffset());
+            }
+        }
         return end;
     }
 

@@ -1,0 +1,22 @@
+package io.apogeemq.simulation;
+
+import static io.apogeemq.simulation.DamagedLogs.Kind.LOST_FILE;
+import static io.apogeemq.simulation.Deployment.LONG_LOG;
+import static io.apogeemq.simulation.Layout.Kind.ASYNC_MASTER;
+
+import io.apogeemq.simulation.Deployment.Plan;
+import org.junit.jupiter.api.Test;
+
+/** Sequences that few seeds of {@link MishapsTest} play. After each, the cluster must heal and keep the same promises. */
+class ScriptedMishapsTest {
+    @Test
+    void newMessagesCanBeReadAfterTheNewestLogFileIsLost() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                it -> {
+                    long newest = it.fillLog(2);
+                    it.pass(2); // the next file is made in advance
+                    it.mishaps.damage(it.deployment.master(), LOST_FILE, newest, 0, 0);
+                });
+    }
+}
