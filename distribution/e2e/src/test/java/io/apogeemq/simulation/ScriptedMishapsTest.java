@@ -3,6 +3,7 @@ package io.apogeemq.simulation;
 import static io.apogeemq.simulation.DamagedLogs.Kind.LOST_FILE;
 import static io.apogeemq.simulation.Deployment.LONG_LOG;
 import static io.apogeemq.simulation.Layout.Kind.ASYNC_MASTER;
+import static io.apogeemq.simulation.Layout.Kind.SYNC_MASTER;
 
 import io.apogeemq.simulation.Deployment.Plan;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,21 @@ class ScriptedMishapsTest {
                     long newest = it.fillLog(2);
                     it.pass(2); // the next file is made in advance
                     it.mishaps.damage(it.deployment.master(), LOST_FILE, newest, 0, 0);
+                });
+    }
+
+    @Test
+    void aNewSlaveAndABackupPassAFileThatTheMasterHasLost() {
+        MishapScenario.play(
+                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    long second = it.fillLog(2);
+                    it.fillLog(4);
+                    it.mishaps.damage(
+                            it.deployment.master(), LOST_FILE, second, 0, Timeline.SECOND);
+                    it.remedies.empty(it.deployment.active().slaves().get(0));
+                    it.remedies.heal();
+                    it.mishaps.backUp();
                 });
     }
 }

@@ -24,6 +24,8 @@ import java.util.function.Predicate;
  */
 public final class ReplicaLog {
 
+    private static final int MAX_ZEROS = 64 << 10;
+
     private final CommitLog commitLog;
     private final WriteGate gate;
     private final ConfirmedFile confirmed;
@@ -53,7 +55,8 @@ public final class ReplicaLog {
     // ---- master
 
     /**
-     * Bytes of the log from an offset up to its written end, at most up to the end of a file.
+     * Bytes of the log from an offset up to its written end, at most up to the end of a file. A lost
+     * file reads as zeros, so that replicas and backups pass it like any other damage.
      *
      * @return empty if there is nothing new, or if the file is gone: then the offset is below {@link
      *     #firstOffset}
@@ -61,11 +64,21 @@ public final class ReplicaLog {
     public Optional<MappedSlice> slice(long from, int maxBytes) {
         long end = commitLog.writtenOffset();
         Optional<MappedFile> found = from < end ? leased(from) : Optional.empty();
+        if (found.isEmpty() && from < end && isInGap(from)) {
+            long restOfFile = fileBytes() - from % fileBytes();
+            int length = (int) Math.min(Math.min(maxBytes, MAX_ZEROS), restOfFile);
+            return Optional.of(MappedSlice.inMemory(new byte[length], from));
+        }
         return found.map(
                 file -> {
                     long length = Math.min(maxBytes, Math.min(end, file.endOffset()) - from);
                     return file.leasedSlice((int) (from - file.firstOffset()), (int) length);
                 });
+    }
+
+    /** In this order, since retention may delete the file meanwhile. */
+    private boolean isInGap(long physicalOffset) {
+        return commitLog.files().find(physicalOffset).isEmpty() && physicalOffset >= firstOffset();
     }
 
     /** End of the bytes that {@link #slice} can return. */
