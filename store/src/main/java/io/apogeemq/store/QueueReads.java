@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * Looks queues up by name, for {@link MessageReads}.
@@ -59,11 +60,15 @@ final class QueueReads {
 
     /** Hot. */
     ReadResult read(ReadRequest request) {
+        return read(request, MessageReader.NOWHERE_ELSE);
+    }
+
+    ReadResult read(ReadRequest request, LongPredicate hasCopy) {
         LightQueueView light = lightOrNull(request.topic(), request.queueId());
         if (light != null) {
             return reader.read(light, request);
         }
-        ReadResult result = reader.read(request);
+        ReadResult result = reader.read(request, hasCopy);
         boolean hasNoEntries =
                 result instanceof ReadResult.NoSuchQueue
                         || (result instanceof ReadResult.OutOfRange range

@@ -45,9 +45,12 @@ final class WholeQueues {
 
     /** Hot. */
     ReadResult read(ReadRequest request) {
-        ReadResult ofLog = log.read(request);
         String topic = request.topic();
         int queueId = request.queueId();
+        ReadResult ofLog =
+                hasArchived(topic, queueId)
+                        ? log.read(request, offset -> isInArchive(topic, queueId, offset))
+                        : log.read(request);
         if (firstArchived(topic, queueId) == NOTHING) {
             return ofLog;
         }
@@ -60,6 +63,11 @@ final class WholeQueues {
                     it.slices(), it.nextOffset(), min, it.maxOffset(), it.messages(), it.bytes());
         }
         if (from >= logBegins && ofLog instanceof ReadResult.NoMatchUntil it) {
+            if (it.nextOffset() == from
+                    && !it.awaitsRepair()
+                    && isInArchive(topic, queueId, from)) { // the log is damaged here
+                return archive.read(request, min, from + 1, it.maxOffset());
+            }
             return new ReadResult.NoMatchUntil(
                     it.nextOffset(), min, it.maxOffset(), it.awaitedOffset());
         }
@@ -73,6 +81,11 @@ final class WholeQueues {
         return from < logBegins
                 ? archive.read(request, min, logBegins, max)
                 : new ReadResult.NothingYet(min, from);
+    }
+
+    private boolean isInArchive(String topic, int queueId, long queueOffset) {
+        return queueOffset >= firstArchived(topic, queueId)
+                && queueOffset < archive.nextOffset(topic, queueId);
     }
 
     /** The first offset that is read from the log. A queue may exist in an adopted archive only. */

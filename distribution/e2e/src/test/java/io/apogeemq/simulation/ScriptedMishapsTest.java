@@ -22,6 +22,18 @@ class ScriptedMishapsTest {
     }
 
     @Test
+    void aGroupGetsFromTheArchiveWhatTheLogHasLost() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                it -> {
+                    it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
+                    long second = it.fillLog(2);
+                    it.fillLog(4);
+                    it.mishaps.damage(it.deployment.master(), LOST_FILE, second, 0, 0);
+                });
+    }
+
+    @Test
     void aNewSlaveAndABackupPassAFileThatTheMasterHasLost() {
         MishapScenario.play(
                 new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),

@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -55,6 +56,9 @@ public final class MessageReader {
 
     /** No store time: earlier than any. */
     public static final long NO_TIME = Long.MIN_VALUE;
+
+    /** For a reader that has no other copy of any message. */
+    public static final LongPredicate NOWHERE_ELSE = queueOffset -> false;
 
     private static final long ABSENT = Long.MIN_VALUE;
 
@@ -105,15 +109,21 @@ public final class MessageReader {
 
     /** Hot: allocates the result and one slice per contiguous run; no copy of any record. */
     public ReadResult read(ReadRequest request) {
-        return readFrom(ConsumeQueue::firstReadable, request);
+        return read(request, NOWHERE_ELSE);
+    }
+
+    /** The same, but it ends before a damaged or lost message of whose queue offset the caller has a copy. */
+    public ReadResult read(ReadRequest request, LongPredicate hasCopy) {
+        return readFrom(ConsumeQueue::firstReadable, request, hasCopy);
     }
 
     /** The same with the messages that have expired, as far as the log has them. */
     public ReadResult readWithExpired(ReadRequest request) {
-        return readFrom(ConsumeQueue::minOffset, request);
+        return readFrom(ConsumeQueue::minOffset, request, NOWHERE_ELSE);
     }
 
-    private ReadResult readFrom(ToLongFunction<ConsumeQueue> first, ReadRequest request) {
+    private ReadResult readFrom(
+            ToLongFunction<ConsumeQueue> first, ReadRequest request, LongPredicate hasCopy) {
         Optional<ConsumeQueue> found = queues.find(request.topic(), request.queueId());
         if (found.isEmpty()) {
             return new ReadResult.NoSuchQueue();
@@ -132,7 +142,7 @@ public final class MessageReader {
                 new SliceCollector(commitLog, trust, readAhead, request.filter().propertyFilter());
         boolean done = false;
         try {
-            long next = collect(queue, request, max, slices);
+            long next = collect(queue, request, max, slices, hasCopy);
             noteEnd(queue, next);
             done = true;
             return slices.messages() == 0
@@ -173,7 +183,12 @@ public final class MessageReader {
     }
 
     /** Returns the offset of the next read. */
-    private long collect(ConsumeQueue queue, ReadRequest request, long max, SliceCollector slices)
+    private long collect(
+            ConsumeQueue queue,
+            ReadRequest request,
+            long max,
+            SliceCollector slices,
+            LongPredicate hasCopy)
             throws IOException {
         EntryWindow window = windows.get().of(queue);
         EntryBuffer entries = window.entries();
@@ -196,7 +211,7 @@ public final class MessageReader {
                 if (entries.tagsCode(i) == ConsumeQueueEntry.TAGS_IN_RECORD
                         && entries.hasMessage(i)) {
                     long offset = at + i - from;
-                    long next = addPacked(queue, offset, i, window, request, slices);
+                    long next = addPacked(queue, offset, i, window, request, slices, hasCopy);
                     if (next == offset || (readsProperties && clock.nanoTime() - deadline > 0)) {
                         return Math.min(next, max);
                     }
@@ -211,6 +226,8 @@ public final class MessageReader {
                         compared = at + i - from;
                         window.forget();
                         passed = i - from; // a repair may have restored the entry
+                    } else if (hasCopy.test(at + i - from)) {
+                        return at + i - from;
                     }
                 } else if (filter.accepts(tags.of(entries, i))) {
                     int length = entries.recordBytes(i);
@@ -223,7 +240,8 @@ public final class MessageReader {
                             slices.add(queue, at + i - from, entries.physicalOffset(i), length);
                     if (!isIntact && at + i - from >= queue.minOffset()) { // else deleted meanwhile
                         if (compared == at + i - from) {
-                            if (slices.awaitsRepair(entries.physicalOffset(i))) {
+                            if (slices.awaitsRepair(entries.physicalOffset(i))
+                                    || hasCopy.test(compared)) {
                                 return compared;
                             }
                             trust.report(queue, compared, entries.physicalOffset(i));
@@ -260,7 +278,8 @@ public final class MessageReader {
             int index,
             EntryWindow window,
             ReadRequest request,
-            SliceCollector slices)
+            SliceCollector slices,
+            LongPredicate hasCopy)
             throws IOException {
         if (slices.slices() >= MAX_SLICES
                 || slices.messages() >= request.maxMessages()
@@ -298,6 +317,9 @@ public final class MessageReader {
                             slices);
         }
         if (next == PackedRecords.MISMATCH) {
+            if (hasCopy.test(offset)) {
+                return offset;
+            }
             trust.report(queue, offset, physicalOffset);
             return offset + 1;
         }
