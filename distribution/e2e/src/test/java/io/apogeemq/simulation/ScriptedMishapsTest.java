@@ -47,4 +47,19 @@ class ScriptedMishapsTest {
                     it.mishaps.backUp();
                 });
     }
+
+    @Test
+    void aRestoredSlaveKeepsWhatItsMasterHasLost() {
+        MishapScenario.play(
+                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    long second = it.fillLog(2);
+                    it.pass(2);
+                    it.mishaps.backUp();
+                    it.fillLog(4);
+                    it.mishaps.damage(
+                            it.deployment.master(), LOST_FILE, second, 0, Timeline.SECOND);
+                    it.mishaps.restore(it.deployment.active().slaves().get(0));
+                });
+    }
 }

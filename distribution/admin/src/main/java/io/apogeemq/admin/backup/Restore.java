@@ -135,6 +135,9 @@ public final class Restore {
         long damagedBytes;
         try (MessageStore store = MessageStore.open(config.store(), ArrivalListener.NONE, clock)) {
             tables.write(store, config.configDir());
+            // A backup has only confirmed messages, so this store must keep them as a slave too.
+            store.replicaLog().knownConfirmed().advance(store.offsets().max());
+            store.replicaLog().knownConfirmed().create();
             damagedBytes =
                     store.damage().skippedBytes() + Math.max(0, logEnd - store.offsets().max());
         }
