@@ -211,7 +211,11 @@ public final class Follower implements AutoCloseable {
                     store.replicaLog().firstOffset()); // the next follower moves the empty log
         } else if (result instanceof LogComparison.Result.BeginAt begin) {
             hasEnded = true;
-            changes.beginAt(begin.firstOffset());
+            if (store.offsets().max() > store.replicaLog().firstOffset()) {
+                changes.truncate(store.replicaLog().firstOffset()); // it has nothing but damage
+            } else {
+                changes.beginAt(begin.firstOffset());
+            }
         } else if (result instanceof LogComparison.Result.Foreign foreign) {
             shared.clear();
             throw new IOException("can't follow master '" + from + "': " + foreign.why());

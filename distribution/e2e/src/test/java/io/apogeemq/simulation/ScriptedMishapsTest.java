@@ -62,4 +62,17 @@ class ScriptedMishapsTest {
                     it.mishaps.restore(it.deployment.active().slaves().get(0));
                 });
     }
+
+    @Test
+    void aSlaveWhoseLogHasNothingButDamageCopiesItAgain() {
+        MishapScenario.play(
+                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    BrokerHost slave = it.deployment.active().slaves().get(0);
+                    it.pass(3);
+                    slave.stop(5 * Timeline.SECOND);
+                    it.pass(3);
+                    it.mishaps.damage(slave, DamagedLogs.Kind.SHORTENED_FILE, 0, 1, 0);
+                });
+    }
 }
