@@ -4,8 +4,10 @@ import static io.apogeemq.simulation.DamagedLogs.Kind.LOST_FILE;
 import static io.apogeemq.simulation.Deployment.LONG_LOG;
 import static io.apogeemq.simulation.Layout.Kind.ASYNC_MASTER;
 import static io.apogeemq.simulation.Layout.Kind.SYNC_MASTER;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.simulation.Deployment.Plan;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Sequences that few seeds of {@link MishapsTest} play. After each, the cluster must heal and keep the same promises. */
@@ -73,6 +75,18 @@ class ScriptedMishapsTest {
                     slave.stop(5 * Timeline.SECOND);
                     it.pass(3);
                     it.mishaps.damage(slave, DamagedLogs.Kind.SHORTENED_FILE, 0, 1, 0);
+                });
+    }
+
+    @Test
+    void aReplicaDoesNotTakeTheLossOfTheOnlyLogFileForRetention() {
+        MishapScenario.play(
+                new Plan(SYNC_MASTER, 2, false, true, LONG_LOG),
+                it -> {
+                    it.pass(3);
+                    it.mishaps.damage(it.deployment.master(), LOST_FILE, 0, 0, 0);
+                    it.remedies.heal();
+                    assertEquals(Set.of(), it.copies.setAside());
                 });
     }
 }

@@ -108,11 +108,15 @@ public final class Repairer {
 
     private void restoreFiles(long from, long to, boolean waits) throws IOException {
         Path first = layout.commitLogDir().resolve(StoreLayout.segmentName(from));
-        if (!repair(from, to - 1, Long.MAX_VALUE, new RecordScanner(), waits)
-                && !files.exists(first)
-                && from % fileBytes == 0) {
-            files.createMarker(
-                    first); // the log still begins here, so readers wait for a member that has it
+        boolean isAnswered = repair(from, to - 1, Long.MAX_VALUE, new RecordScanner(), waits);
+        if (!files.exists(first)
+                && from % fileBytes == 0
+                && (!isAnswered
+                        || find(from, to - 1, Long.MAX_VALUE, new RecordScanner()).isEmpty())) {
+            // The log still begins here. So readers wait for a member that has the file, and no
+            // replica takes its loss
+            // for retention. If no record follows it, nobody was asked: it is a lost end.
+            files.createMarker(first);
         }
     }
 
@@ -146,7 +150,7 @@ public final class Repairer {
         return counts.bytes() - before;
     }
 
-    /** Returns false if damage is left that a silent copy may have. */
+    /** Returns false if damage is left that a silent or unproven copy may have. */
     private boolean repair(long from, long until, long limit, RecordScanner scanner, boolean waits)
             throws IOException {
         boolean isAnswered = true;
@@ -170,7 +174,7 @@ public final class Repairer {
                             left.from(),
                             left.to());
                 }
-                isAnswered &= outcome.trouble().isEmpty();
+                isAnswered &= outcome.trouble().isEmpty() && !outcome.isUnproven();
                 at = damage.get().span().to();
                 continue;
             }
