@@ -70,7 +70,7 @@ final class Upkeep {
         nextSurveyNanos = host.clock().nanoTime();
     }
 
-    /** Completes after a round with a new listing, also one that fails. Any thread. */
+    /** Completes after a round with a new listing. Any thread. */
     CompletableFuture<Void> surveyNow(Runnable wake) {
         if (!host.isMaster()
                 || archive.chains.isUnused()
@@ -111,14 +111,15 @@ final class Upkeep {
             }
             isBusy = host.isMaster() && keepUp(now);
             archive.problems.clear(ACCESS);
-        } catch (IOException | RuntimeException e) {
-            nextCheckNanos = host.clock().nanoTime();
-            archive.problems.set(ACCESS, Problems.describe(e));
-        } finally {
-            lock.unlock();
             if (awaited != null) {
                 awaited.complete(null);
             }
+        } catch (IOException | RuntimeException e) {
+            nextCheckNanos = host.clock().nanoTime();
+            archive.problems.set(ACCESS, Problems.describe(e));
+            asked.compareAndSet(null, awaited);
+        } finally {
+            lock.unlock();
         }
         long pause = host.live().values().duration(RetentionKeys.CLEAN_RESOURCE_INTERVAL).toNanos();
         return Math.min(pause, isBusy ? BUSY_PAUSE_NANOS : MAX_PAUSE_NANOS);

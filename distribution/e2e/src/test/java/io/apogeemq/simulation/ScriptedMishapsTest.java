@@ -2,16 +2,35 @@ package io.apogeemq.simulation;
 
 import static io.apogeemq.simulation.DamagedLogs.Kind.LOST_FILE;
 import static io.apogeemq.simulation.Deployment.LONG_LOG;
+import static io.apogeemq.simulation.Deployment.SHORT_LOG;
 import static io.apogeemq.simulation.Layout.Kind.ASYNC_MASTER;
 import static io.apogeemq.simulation.Layout.Kind.SYNC_MASTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.simulation.Deployment.Plan;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Sequences that few seeds of {@link MishapsTest} play. After each, the cluster must heal and keep the same promises. */
 class ScriptedMishapsTest {
+    @Test
+    void aLogFileStaysUntilTheArchiveCanBeListed() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, false, SHORT_LOG),
+                it -> {
+                    it.pass(10);
+                    List<String> objects =
+                            it.copies.objects().stream()
+                                    .filter(name -> name.contains("KEPT"))
+                                    .toList();
+                    it.mishaps.loseObject(objects.get(0));
+                    it.deployment.mountArchive(false);
+                    it.pass(40);
+                    it.deployment.mountArchive(true);
+                });
+    }
+
     @Test
     void newMessagesCanBeReadAfterTheNewestLogFileIsLost() {
         MishapScenario.play(

@@ -51,7 +51,7 @@ public final class RetentionTask implements AutoCloseable {
     /** Interval of checks while waiting messages are carried out of the oldest files. */
     private static final Duration CARRYING_INTERVAL = Duration.ofMillis(200);
 
-    /** How long due files wait for the check of their copies. */
+    /** After this time the check of the copies is asked for again, since its role may have ended. */
     private static final long CHECK_NANOS = Duration.ofSeconds(20).toNanos();
 
     /** The log grows by at least this much before it causes an early check. */
@@ -325,10 +325,11 @@ public final class RetentionTask implements AutoCloseable {
         boolean wasChecked = isChecked(); // first, since the plan must know the result
         List<RetentionPlan.Removal> plan = plan(now);
         if (!plan.isEmpty() && !wasChecked && room == DiskRoom.AMPLE) {
-            if (check == null) {
+            if (check == null || clock.nanoTime() - checkEndNanos >= 0) {
                 check = checkCopies.get();
                 checkEndNanos = clock.nanoTime() + CHECK_NANOS;
             }
+            expireMessages(now);
             return isChecked() && look(now);
         }
         if (plan.isEmpty()) {
@@ -352,7 +353,7 @@ public final class RetentionTask implements AutoCloseable {
     }
 
     private boolean isChecked() {
-        return check != null && (check.isDone() || clock.nanoTime() - checkEndNanos >= 0);
+        return check != null && check.isDone();
     }
 
     private void expireMessages(RetentionConfig now) {
