@@ -183,6 +183,8 @@ public final class ArchiveFeature {
                 Boolean.toString(archive.chains.isRestored()),
                 "apogee.archiveSkippedMessages",
                 writer.map(ArchiveWriter::skippedMessages).orElse(0L).toString(),
+                "apogee.archiveForeignMessages",
+                foreign.messages(),
                 "apogee.archiveForeignObjects",
                 Long.toString(
                         foreign.found().stream().mapToLong(ArchiveStatus.Foreign::objects).sum()));

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.archive;
 
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus.Foreign;
+import io.apogeemq.store.archive.ObjectIndex;
 import io.apogeemq.store.archive.ObjectName;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -9,6 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The objects under this broker's name that none of its chains has: those of a lost store, of a copy of this one,
@@ -21,9 +24,12 @@ final class ForeignObjects {
     private static final int MAX_FOLDERS = 10_000;
     private static final int REMOVED_PER_LISTING = 10_000;
 
+    private static final int MAX_COUNTED = 20;
+
     private final Archive archive;
     private final Supplier<String> uploading;
     private volatile List<Foreign> found = List.of();
+    private volatile String messages = "";
 
     ForeignObjects(Archive archive, Supplier<String> uploading) {
         this.archive = archive;
@@ -35,9 +41,15 @@ final class ForeignObjects {
         return found;
     }
 
+    /** Their messages by topic, as in {@code Orders=3, ?}. The question mark stands for objects that were not read. */
+    String messages() {
+        return messages;
+    }
+
     /** Lists all objects of the broker, and passes their names on. */
     List<Foreign> find(Consumer<String> each) throws IOException {
         SortedMap<String, Foreign> byFolder = new TreeMap<>();
+        List<String> first = new ArrayList<>();
         archive.objects.list(
                 archive.prefix,
                 object -> {
@@ -46,6 +58,10 @@ final class ForeignObjects {
                     if (isForeign(object.name())
                             && !archive.takeovers.isMarker(object.name())
                             && (byFolder.size() < MAX_FOLDERS || byFolder.containsKey(folder))) {
+                        if (first.size() <= MAX_COUNTED
+                                && ObjectName.parse(object.name()).isPresent()) {
+                            first.add(object.name());
+                        }
                         byFolder.merge(
                                 folder,
                                 new Foreign(folder, 1, object.bytes()),
@@ -54,8 +70,37 @@ final class ForeignObjects {
                                                 folder, a.objects() + 1, a.bytes() + b.bytes()));
                     }
                 });
-        found = List.copyOf(byFolder.values());
+        List<Foreign> now = List.copyOf(byFolder.values());
+        if (!now.equals(found)) {
+            messages = count(first);
+        }
+        found = now;
         return found;
+    }
+
+    /** If the log has lost its end, these may be the last copies. */
+    private String count(List<String> objects) {
+        SortedMap<String, Long> byTopic = new TreeMap<>();
+        boolean isAll = objects.size() <= MAX_COUNTED;
+        for (String name : objects) {
+            try {
+                ObjectIndex index = archive.reader.index(name);
+                index.blocks()
+                        .forEach(
+                                it ->
+                                        byTopic.merge(
+                                                index.topic(),
+                                                it.endOffset() - it.firstOffset(),
+                                                Long::sum));
+            } catch (IOException e) {
+                isAll = false;
+                break;
+            }
+        }
+        return Stream.concat(
+                        byTopic.entrySet().stream().map(Object::toString),
+                        isAll ? Stream.empty() : Stream.of("?"))
+                .collect(Collectors.joining(", "));
     }
 
     /** Deletes the foreign objects of one folder, but not those of folders below it. */

@@ -8,6 +8,7 @@ import static io.apogeemq.simulation.Layout.Kind.SYNC_MASTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.simulation.Deployment.Plan;
+import io.apogeemq.store.crash.SimulatedDisk;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -106,6 +107,19 @@ class ScriptedMishapsTest {
                     it.mishaps.damage(it.deployment.master(), LOST_FILE, 0, 0, 0);
                     it.remedies.heal();
                     assertEquals(Set.of(), it.copies.setAside());
+                });
+    }
+
+    @Test
+    void doctorCountsWhatOnlyAForeignObjectHas() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                it -> {
+                    it.pass(4);
+                    SimulatedDisk snapshot = it.deployment.master().disk().afterKill(0);
+                    it.pass(6);
+                    it.mishaps.replaceDisk(it.deployment.master(), snapshot);
+                    it.pass(3);
                 });
     }
 }

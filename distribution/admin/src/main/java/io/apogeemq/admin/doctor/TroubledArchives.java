@@ -58,9 +58,12 @@ final class TroubledArchives implements Check {
                             .count("messages", skipped));
         }
         if (foreign > 0) {
+            String messages = status.text("apogee.archiveForeignMessages");
             findings.add(
                     Finding.of(Kind.FOREIGN_OBJECTS, Severity.NOTE, broker.about())
+                            .variant(messages.isEmpty() ? "" : "counted")
                             .count("objects", foreign)
+                            .text("messages", messages)
                             .command("archiveStatus", "-b", address));
         }
     }
