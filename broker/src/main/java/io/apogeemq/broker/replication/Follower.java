@@ -287,7 +287,9 @@ public final class Follower implements AutoCloseable {
         if (compared instanceof LogComparison.Result.Truncate truncate) {
             from = truncate.logEnd();
         } else if (compared instanceof LogComparison.Result.StartOver startOver) {
-            from = startOver.differentFrom();
+            // After a forced switch, the logs may differ in what the master has deleted too.
+            boolean isForced = site.isReplaced() || consent(next) == Truncation.Consent.GIVEN;
+            from = isForced ? store.replicaLog().firstOffset() : startOver.differentFrom();
         } else if (compared.equals(LogComparison.foreign())) {
             from = store.replicaLog().firstOffset();
         } else {

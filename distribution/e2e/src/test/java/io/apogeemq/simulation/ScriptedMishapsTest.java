@@ -122,4 +122,18 @@ class ScriptedMishapsTest {
                     it.pass(3);
                 });
     }
+
+    @Test
+    void aSiteThatRejoinsLateReportsAllThatItGivesUp() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, true, SHORT_LOG),
+                it -> {
+                    it.pass(2);
+                    BrokerHost old = it.deployment.master();
+                    it.mishaps.forceSwitch(
+                            it.deployment.standby().orElseThrow(), 5 * Timeline.SECOND);
+                    old.kill(30 * Timeline.SECOND);
+                    it.pass(30);
+                });
+    }
 }
