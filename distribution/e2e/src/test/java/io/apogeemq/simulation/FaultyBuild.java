@@ -62,7 +62,9 @@ final class FaultyBuild extends ClassLoader {
     /** Plays a seed with one mistake; returns what the simulation has noticed. */
     Optional<Throwable> play(Mistake mistake, long seed) throws ReflectiveOperationException {
         Method play =
-                loadClass(Scenario.class.getName())
+                loadClass(
+                                (mistake.needsMishaps() ? MishapScenario.class : Scenario.class)
+                                        .getName())
                         .getDeclaredMethod("play", long.class, boolean.class);
         play.setAccessible(true);
         System.setProperty(PROPERTY, mistake.name());

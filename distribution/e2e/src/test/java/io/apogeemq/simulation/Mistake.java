@@ -72,7 +72,19 @@ enum Mistake {
             Layout.Kind.ELECTED_UNCLEANLY,
             "failover/RoleKeeper",
             "() -> hasLease(epoch)",
-            "$0 || WRONG");
+            "$0 || WRONG"),
+    EXPIRES_THE_ARCHIVE_WITH_THE_LOG(
+            Ledger.DESTROYED, "archive/Expiry", "retention > 0", "!WRONG && $0"),
+    SENDS_READERS_PAST_THE_ARCHIVE(
+            Ledger.SKIPPED,
+            "archive/read/ArchiveReadFeature",
+            "from >= chain.nextOffset(queueId)",
+            "WRONG || $0"),
+    GIVES_UP_A_TAIL_IN_SILENCE(
+            LossReports.UNREPORTED,
+            "replication/Follower",
+            "store.losses().masterLacks(from);",
+            "if (!WRONG) $0");
 
     /** @param source a class, by its path below the package of the broker */
     record Edit(String source, String piece, String replacement) {}
@@ -80,19 +92,36 @@ enum Mistake {
     @SuppressWarnings("ImmutableEnumChecker") // the list is immutable
     private final List<Edit> edits;
 
-    private final Layout.Kind shownBy;
+    private final Layout.Kind shownBy; // null: mishaps show it
+    private final String complaint;
 
     Mistake(Layout.Kind shownBy, String... texts) {
         this.shownBy = shownBy;
+        this.complaint = "";
         this.edits =
                 IntStream.iterate(0, i -> i < texts.length, i -> i + 3)
                         .mapToObj(i -> new Edit(texts[i], texts[i + 1], texts[i + 2]))
                         .toList();
     }
 
+    /** A mistake that {@link MishapScenario} must notice, with this complaint. */
+    Mistake(String complaint, String source, String piece, String replacement) {
+        this.shownBy = null;
+        this.complaint = complaint;
+        this.edits = List.of(new Edit(source, piece, replacement));
+    }
+
+    boolean needsMishaps() {
+        return shownBy == null;
+    }
+
+    boolean explains(Throwable noticed) {
+        return String.valueOf(noticed.getMessage()).startsWith(complaint);
+    }
+
     /** Whether the cluster of a seed is of the kind in which this mistake is looked for. */
     boolean isTriedWith(long seed) {
-        return Layout.draw(new Timeline(seed)).kind() == shownBy;
+        return needsMishaps() || Layout.draw(new Timeline(seed)).kind() == shownBy;
     }
 
     List<Edit> edits() {

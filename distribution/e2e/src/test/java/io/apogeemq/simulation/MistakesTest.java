@@ -20,23 +20,19 @@ class MistakesTest {
      * outdates one, the test only takes longer, and prints the seed that it has found instead.
      */
     private static final Map<Mistake, Long> HINTS =
-            Map.of(
-                    Mistake.REPORTS_WHAT_IS_NOT_FLUSHED,
-                    12L,
-                    Mistake.TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN,
-                    18L,
-                    Mistake.IGNORES_ITS_EXPIRED_LEASE,
-                    67L,
-                    Mistake.APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING,
-                    61L,
-                    Mistake.KEEPS_RECORDS_BEHIND_A_HOLE,
-                    325L,
-                    Mistake.TRUNCATES_WHAT_WAS_CONFIRMED,
-                    86L,
-                    Mistake.GIVES_OUT_A_KEY_BEFORE_IT_IS_RECORDED,
-                    34L,
-                    Mistake.FORGETS_THE_KEYS_OF_RESTORED_LEASES,
-                    39L);
+            Map.ofEntries(
+                    Map.entry(Mistake.REPORTS_WHAT_IS_NOT_FLUSHED, 12L),
+                    Map.entry(Mistake.TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN, 18L),
+                    Map.entry(Mistake.IGNORES_ITS_EXPIRED_LEASE, 67L),
+                    Map.entry(Mistake.APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING, 29L),
+                    Map.entry(Mistake.KEEPS_RECORDS_BEHIND_A_HOLE, 461L),
+                    Map.entry(Mistake.TRUNCATES_WHAT_WAS_CONFIRMED, 266L),
+                    Map.entry(Mistake.CONFIRMS_A_CHANGE_THAT_ONLY_IT_HAS, 12L),
+                    Map.entry(Mistake.GIVES_OUT_A_KEY_BEFORE_IT_IS_RECORDED, 34L),
+                    Map.entry(Mistake.FORGETS_THE_KEYS_OF_RESTORED_LEASES, 39L),
+                    Map.entry(Mistake.EXPIRES_THE_ARCHIVE_WITH_THE_LOG, 3L),
+                    Map.entry(Mistake.SENDS_READERS_PAST_THE_ARCHIVE, 16L),
+                    Map.entry(Mistake.GIVES_UP_A_TAIL_IN_SILENCE, 66L));
 
     @Test
     void everyMistakeBreaksAPromise(@TempDir Path directory) throws Exception {
@@ -44,7 +40,12 @@ class MistakesTest {
         for (Mistake mistake : Mistake.values()) {
             long seed = firstSeedThatNotices(build, mistake);
 
-            Scenario.play(seed, false); // it was the mistake
+            // It was the mistake.
+            if (mistake.needsMishaps()) {
+                MishapScenario.play(seed, false);
+            } else {
+                Scenario.play(seed, false);
+            }
         }
     }
 
@@ -53,7 +54,7 @@ class MistakesTest {
         for (long seed : LongStream.concat(hint, LongStream.rangeClosed(1, MOST_SEEDS)).toArray()) {
             Optional<Throwable> noticed =
                     mistake.isTriedWith(seed) ? build.play(mistake, seed) : Optional.empty();
-            if (noticed.isPresent()) {
+            if (noticed.filter(mistake::explains).isPresent()) {
                 System.out.println(mistake + " seed=" + seed + ": " + noticed.get().getMessage());
                 assertInstanceOf(AssertionError.class, noticed.get());
                 return seed;
