@@ -172,9 +172,13 @@ public final class MemberStore implements AutoCloseable {
             return;
         }
         long flushed = closed.flushedOffset();
+        boolean hadPowerCut = closed.hadPowerCut();
         openRepaired();
+        boolean endsInDamage =
+                store.damage().skippedRanges().stream()
+                        .anyMatch(it -> it.toPhysicalOffset() > store.offsets().max());
         truncateLostEnd();
-        if (store.offsets().max() < flushed) {
+        if (store.offsets().max() < flushed || (endsInDamage && !hadPowerCut)) {
             new LostEnd(files, config.configDir()).note(store.offsets().max());
         }
         if (isSynchronous && lacksNameServers && (isIncomplete || store.offsets().max() == 0)) {

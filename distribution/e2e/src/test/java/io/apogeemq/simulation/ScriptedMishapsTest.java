@@ -111,6 +111,23 @@ class ScriptedMishapsTest {
     }
 
     @Test
+    void anAsynchronousSlaveKeepsWhatAShortenedFileOfItsMasterLacks() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    long newest = it.fillLog(2);
+                    it.pass(2);
+                    it.deployment.active().slaves().get(0).kill(3 * Timeline.SECOND);
+                    it.mishaps.damage(
+                            it.deployment.master(),
+                            DamagedLogs.Kind.SHORTENED_FILE,
+                            newest,
+                            5000,
+                            0);
+                });
+    }
+
+    @Test
     void doctorCountsWhatOnlyAForeignObjectHas() {
         MishapScenario.play(
                 new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
