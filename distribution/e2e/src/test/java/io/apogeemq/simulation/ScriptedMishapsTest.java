@@ -128,6 +128,19 @@ class ScriptedMishapsTest {
     }
 
     @Test
+    void aSlaveKeepsAnOldestFileThatItsMasterCannotTake() {
+        MishapScenario.play(
+                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    BrokerHost slave = it.deployment.active().slaves().get(0);
+                    long newest = it.fillLog(2);
+                    it.pass(2);
+                    it.mishaps.damage(slave, LOST_FILE, newest, 0, 0);
+                    it.mishaps.damage(it.deployment.master(), LOST_FILE, 0, 0, Timeline.SECOND);
+                });
+    }
+
+    @Test
     void doctorCountsWhatOnlyAForeignObjectHas() {
         MishapScenario.play(
                 new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),

@@ -108,14 +108,10 @@ public final class Repairer {
 
     private void restoreFiles(long from, long to, boolean waits) throws IOException {
         Path first = layout.commitLogDir().resolve(StoreLayout.segmentName(from));
-        boolean isAnswered = repair(from, to - 1, Long.MAX_VALUE, new RecordScanner(), waits);
-        if (!files.exists(first)
-                && from % fileBytes == 0
-                && (!isAnswered
-                        || find(from, to - 1, Long.MAX_VALUE, new RecordScanner()).isEmpty())) {
-            // The log still begins here. So readers wait for a member that has the file, and no
-            // replica takes its loss
-            // for retention. If no record follows it, nobody was asked: it is a lost end.
+        repair(from, to - 1, Long.MAX_VALUE, new RecordScanner(), waits);
+        if (!files.exists(first) && from % fileBytes == 0) {
+            // The log still begins here. So readers wait for a member that has the file,
+            // and no replica takes its loss for retention.
             files.createMarker(first);
         }
     }
@@ -150,10 +146,8 @@ public final class Repairer {
         return counts.bytes() - before;
     }
 
-    /** Returns false if damage is left that a silent or unproven copy may have. */
-    private boolean repair(long from, long until, long limit, RecordScanner scanner, boolean waits)
+    private void repair(long from, long until, long limit, RecordScanner scanner, boolean waits)
             throws IOException {
-        boolean isAnswered = true;
         long at = from;
         while (copies.mayExist() && at <= until && at < limit) {
             long foundNanos = clock.nanoTime();
@@ -174,7 +168,6 @@ public final class Repairer {
                             left.from(),
                             left.to());
                 }
-                isAnswered &= outcome.trouble().isEmpty() && !outcome.isUnproven();
                 at = damage.get().span().to();
                 continue;
             }
@@ -189,7 +182,6 @@ public final class Repairer {
             clock.awaitEnd(new CompletableFuture<>(), RETRY);
             waitedNanos += clock.nanoTime() - foundNanos;
         }
-        return isAnswered;
     }
 
     /** Repairs the whole log of a store whose lock the caller holds; returns the number of bytes. */
