@@ -121,6 +121,28 @@ class LogRepairsTest {
         assertSameLog();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPreallocatedFileDoesNotHideTheLossOfTheNewestOne(boolean hasCrashed) throws IOException {
+        long newest = offsets.get(MESSAGES - 1) / FILE_BYTES * FILE_BYTES;
+        Files.delete(file(mine, newest));
+        Files.write(file(mine, newest + FILE_BYTES), new byte[FILE_BYTES]);
+        if (hasCrashed) {
+            Files.createFile(mine.resolve("abort"));
+        }
+        List<String> expected = new ArrayList<>(bodies.subList(0, offsets.indexOf(newest)));
+        expected.add("next");
+
+        try (MessageStore store = open()) {
+            assertEquals(newest, store.offsets().max());
+            assertEquals(newest, append(store, "Orders", "next"));
+            await().atMost(PATIENCE).until(() -> readAll(store, "Orders").equals(expected));
+        }
+        try (MessageStore store = open()) {
+            assertEquals(expected, readAll(store, "Orders"));
+        }
+    }
+
     @Test
     void aReaderWaitsUntilACopyAnswers() throws IOException {
         flip(mine, offsets.get(7) + 200);
