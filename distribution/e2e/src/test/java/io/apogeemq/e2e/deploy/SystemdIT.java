@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The units are valid, and their commands start and stop as systemd expects. */
 @Nightly
@@ -26,11 +27,15 @@ class SystemdIT {
     @AutoClose private static final Stage STAGE = new Stage(SystemdIT.class);
 
     @Test
-    void passTheVerifierWithoutWarning() throws IOException {
+    void passTheVerifierWithoutWarning(@TempDir Path links) throws IOException {
+        // A unit ends a path at a space, which the folder of the checkout may have.
+        Path staged = STAGE.folder().getParent();
+        Path link = Files.createSymbolicLink(links.resolve("staged"), staged);
         List<String> command = new ArrayList<>(List.of("systemd-analyze", "verify", "--man=no"));
         for (String server : List.of("namesrv", "controller", "broker")) {
             Path copy = STAGE.folder().resolve(unit(server).getFileName());
-            Files.writeString(copy, STAGE.on(HOST, Files.readString(unit(server))));
+            String text = STAGE.on(HOST, Files.readString(unit(server)));
+            Files.writeString(copy, text.replace(staged.toString(), link.toString()));
             command.add(copy.toString());
         }
 
