@@ -1,6 +1,5 @@
 package io.apogeemq.broker.archive;
 
-
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.store.archive.FoundChain;
 import io.apogeemq.store.archive.ObjectIndex;
