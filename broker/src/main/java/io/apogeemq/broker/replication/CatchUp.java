@@ -187,7 +187,8 @@ public final class CatchUp {
                 };
         try (Loop watch = machine.loop("ha-watch", closeIfSilent, e -> link.close())) {
             watch.start();
-            while (store.offsets().max() < logEnd) {
+            // Not the end of this log: it never takes the last bytes of one that ends in damage.
+            while (receiver.receivedEnd() < logEnd) {
                 receiver.receive();
             }
         }

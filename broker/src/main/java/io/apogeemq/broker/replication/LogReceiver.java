@@ -133,6 +133,11 @@ final class LogReceiver {
         }
     }
 
+    /** The end of the bytes that have come, with those of an incomplete record. */
+    long receivedEnd() {
+        return next;
+    }
+
     private boolean hasHeader() {
         if (isStandby) {
             return received.remaining() >= StreamFormat.STANDBY_HEADER_BYTES;

@@ -99,6 +99,23 @@ class ScriptedMishapsTest {
     }
 
     @Test
+    void aMasterStartsAlthoughTheLogOfItsSlaveEndsInDamage() {
+        MishapScenario.play(
+                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    BrokerHost master = it.deployment.master();
+                    BrokerHost slave = it.deployment.active().slaves().get(0);
+                    long newest = it.fillLog(2);
+                    it.pass(2);
+                    master.stop(20 * Timeline.SECOND);
+                    slave.stop(20 * Timeline.SECOND);
+                    it.pass(3);
+                    it.mishaps.damage(slave, DamagedLogs.Kind.SHORTENED_FILE, newest, 5000, 0);
+                    it.mishaps.damage(master, LOST_FILE, newest, 0, 10 * Timeline.SECOND);
+                });
+    }
+
+    @Test
     void aReplicaDoesNotTakeTheLossOfTheOnlyLogFileForRetention() {
         MishapScenario.play(
                 new Plan(SYNC_MASTER, 2, false, true, LONG_LOG),
