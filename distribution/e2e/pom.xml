@@ -18,7 +18,7 @@
     <properties>
         <test.quick>quick</test.quick>
         <!-- This module is built alone, and most of its tests wait. -->
-        <test.forks>7</test.forks>
+        <test.forks>8</test.forks>
         <!-- Each end-to-end test starts further processes. -->
         <it.forks>5</it.forks>
         <!-- The long tests, in the packages simulation and below e2e, come first. -->
