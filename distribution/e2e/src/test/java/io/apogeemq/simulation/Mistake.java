@@ -39,7 +39,7 @@ enum Mistake {
     APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING(
             Layout.Kind.SYNC_MASTER,
             "replication/CatchUp",
-            "store.offsets().max() < logEnd",
+            "receiver.receivedEnd() < logEnd",
             "!WRONG && $0"),
     KEEPS_RECORDS_BEHIND_A_HOLE(
             Layout.Kind.SYNC_MASTER,
