@@ -1,7 +1,6 @@
 package io.apogeemq.broker;
 
 import io.apogeemq.broker.access.UserSources;
-import io.apogeemq.broker.backup.RestoreMarker;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
 import io.apogeemq.broker.config.LookupKeys;
@@ -17,14 +16,15 @@ import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.failover.Stall;
 import io.apogeemq.broker.failover.StartingMembers;
 import io.apogeemq.broker.metrics.BrokerMetrics;
+import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.registration.NamesrvLookup;
 import io.apogeemq.broker.repair.OtherMembers;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.replication.StoreChanges;
-import io.apogeemq.broker.site.Site;
-import io.apogeemq.broker.site.SiteChanges;
+import io.apogeemq.broker.standby.site.Site;
+import io.apogeemq.broker.standby.site.SiteChanges;
 import io.apogeemq.broker.state.StateFeature;
-import io.apogeemq.broker.stats.BrokerStats;
+import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.FailingTasks;

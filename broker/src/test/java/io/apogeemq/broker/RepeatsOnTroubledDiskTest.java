@@ -1,9 +1,9 @@
 package io.apogeemq.broker;
 
-import static io.apogeemq.broker.dedup.Sends.batch;
-import static io.apogeemq.broker.dedup.Sends.receipt;
-import static io.apogeemq.broker.dedup.Sends.setTopic;
-import static io.apogeemq.broker.dedup.Sends.single;
+import static io.apogeemq.broker.send.dedup.Sends.batch;
+import static io.apogeemq.broker.send.dedup.Sends.receipt;
+import static io.apogeemq.broker.send.dedup.Sends.setTopic;
+import static io.apogeemq.broker.send.dedup.Sends.single;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -3,7 +3,7 @@ package io.apogeemq.broker.copyjob;
 import io.apogeemq.broker.copyjob.run.SourceBatch;
 import io.apogeemq.broker.copyjob.run.SourceQueues;
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.deadletter.LetterTable;
+import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;

@@ -11,13 +11,13 @@ import static io.apogeemq.remoting.code.RequestCode.GET_LAG;
 import static io.apogeemq.remoting.code.RequestCode.LIST_GROUP_SUMMARIES;
 
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.deadletter.LetterTable;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.delay.WaitingRetries;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.lite.LiteFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.pop.PopFeature;
+import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;

@@ -2,8 +2,8 @@ package io.apogeemq.broker.lag;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.LightTopics;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;

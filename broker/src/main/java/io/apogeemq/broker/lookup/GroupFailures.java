@@ -1,13 +1,13 @@
 package io.apogeemq.broker.lookup;
 
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.deadletter.LetterTable;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.group.RetryRules;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.pop.LeaseState;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;

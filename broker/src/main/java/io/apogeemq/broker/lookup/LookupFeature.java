@@ -6,11 +6,11 @@ import static io.apogeemq.remoting.code.RequestCode.FIND_MESSAGES;
 import static io.apogeemq.remoting.code.RequestCode.GET_MESSAGE_STATES;
 
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.deadletter.LetterTable;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.lookup.stored.ViewMessageProcessor;
 import io.apogeemq.broker.pop.PopFeature;
-import io.apogeemq.broker.query.ViewMessageProcessor;
+import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.transaction.TransactionFeature;
 
 /** Finds messages that wait, and tells the state of any message. */

@@ -1,8 +1,8 @@
 package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.pop.PopQueue.Validity;
-import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.broker.topic.LightTopics;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.MqException;

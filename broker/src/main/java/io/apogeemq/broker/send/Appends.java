@@ -1,8 +1,8 @@
 package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.stats.BrokerStats;
-import io.apogeemq.broker.stats.MessageType;
+import io.apogeemq.broker.metrics.counters.BrokerStats;
+import io.apogeemq.broker.metrics.counters.MessageType;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.message.Priority;
 import io.apogeemq.common.topic.TopicName;

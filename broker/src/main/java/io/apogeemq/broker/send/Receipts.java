@@ -2,8 +2,8 @@ package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.BrokerIdentity;
-import io.apogeemq.broker.dedup.FirstCopy;
-import io.apogeemq.broker.dedup.SortedBatch;
+import io.apogeemq.broker.send.dedup.FirstCopy;
+import io.apogeemq.broker.send.dedup.SortedBatch;
 import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.command.RemotingCommand;

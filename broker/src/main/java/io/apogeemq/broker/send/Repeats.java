@@ -1,7 +1,7 @@
 package io.apogeemq.broker.send;
 
-import io.apogeemq.broker.dedup.Deduplicator;
-import io.apogeemq.broker.dedup.NamedCopies;
+import io.apogeemq.broker.send.dedup.Deduplicator;
+import io.apogeemq.broker.send.dedup.NamedCopies;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.server.RequestProcessor;
 

@@ -1,8 +1,8 @@
 package io.apogeemq.broker.send;
 
-import io.apogeemq.broker.dedup.Claim;
-import io.apogeemq.broker.dedup.FirstCopy;
-import io.apogeemq.broker.dedup.SortedBatch;
+import io.apogeemq.broker.send.dedup.Claim;
+import io.apogeemq.broker.send.dedup.FirstCopy;
+import io.apogeemq.broker.send.dedup.SortedBatch;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;

@@ -22,10 +22,10 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC_LIST
 
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
+import io.apogeemq.broker.metrics.counters.StatsFeature;
 import io.apogeemq.broker.state.Holdings;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
-import io.apogeemq.broker.stats.StatsFeature;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.growth.Setting;

@@ -1,9 +1,9 @@
 package io.apogeemq.broker.topic;
 
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateEntry;
-import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;

@@ -1,9 +1,9 @@
 package io.apogeemq.broker.transaction;
 
 import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.SourceRecord;
-import io.apogeemq.broker.stats.BrokerStats;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.access.Permission;

@@ -3,7 +3,7 @@ package io.apogeemq.broker.flow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
-import io.apogeemq.broker.dedup.Deduplicator;
+import io.apogeemq.broker.send.dedup.Deduplicator;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import java.nio.file.Path;

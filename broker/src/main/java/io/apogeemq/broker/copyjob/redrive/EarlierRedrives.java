@@ -1,8 +1,8 @@
 package io.apogeemq.broker.copyjob.redrive;
 
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.deadletter.LetterSearch;
-import io.apogeemq.broker.deadletter.LetterTable;
+import io.apogeemq.broker.retry.deadletter.LetterSearch;
+import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.concurrent.Clock;

@@ -6,8 +6,8 @@ import static io.apogeemq.remoting.code.RequestCode.REDRIVE_DEAD_LETTERS;
 
 import io.apogeemq.broker.copyjob.run.CopyEngine;
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.deadletter.LetterTable;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.state.Holdings;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;

@@ -1,8 +1,8 @@
 package io.apogeemq.broker.copyjob.run;
 
-import io.apogeemq.broker.deadletter.LetterTable;
 import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.remoting.protocol.redrive.LetterState;
 import io.apogeemq.remoting.protocol.redrive.LetterStates;

@@ -1,8 +1,8 @@
 package io.apogeemq.broker.copyjob.run;
 
 import io.apogeemq.broker.copyjob.run.JobSpec.Wish;
-import io.apogeemq.broker.deadletter.LetterTable;
 import io.apogeemq.broker.redelivery.MessageCopier;
+import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;

@@ -1,6 +1,6 @@
 package io.apogeemq.broker.copyjob.run;
 
-import io.apogeemq.broker.deadletter.LetterTable;
+import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.copyjob.ClosedLetters;

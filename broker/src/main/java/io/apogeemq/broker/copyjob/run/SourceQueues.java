@@ -1,6 +1,6 @@
 package io.apogeemq.broker.copyjob.run;
 
-import io.apogeemq.broker.deadletter.LetterTable;
+import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;

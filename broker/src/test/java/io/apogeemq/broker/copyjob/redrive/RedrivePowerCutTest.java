@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.copyjob.run.EngineFixture;
-import io.apogeemq.broker.deadletter.LetterTable;
 import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Rights;

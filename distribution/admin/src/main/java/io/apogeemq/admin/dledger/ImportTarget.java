@@ -1,7 +1,7 @@
 package io.apogeemq.admin.dledger;
 
 import io.apogeemq.admin.CommandFailed;
-import io.apogeemq.broker.backup.RestoreMarker;
+import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreInUse;
 import io.apogeemq.store.file.StoreLayout;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.store.MqStore;
-import io.apogeemq.broker.backup.RestoreMarker;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.message.Message;

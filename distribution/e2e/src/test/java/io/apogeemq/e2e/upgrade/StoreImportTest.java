@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.dledger.StoppedMember;
 import io.apogeemq.admin.dledger.StoreImport;
 import io.apogeemq.admin.store.MqStore;
-import io.apogeemq.broker.backup.RestoreMarker;
+import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.e2e.Nightly;

@@ -1,7 +1,0 @@
-/**
- * The broker's side of {@code mqadmin backup} and {@code mqstore restore}.
- *
- * <p>{@link io.apogeemq.broker.backup.BackupProcessor} serves what a new slave would get: the tables
- * and the confirmed log. It runs on the admin executor of a master.
- */
-package io.apogeemq.broker.backup;

@@ -1,0 +1,182 @@
+package io.apogeemq.broker.lag.inspect;
+
+import io.apogeemq.broker.config.RetentionKeys;
+import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.ConsumerGroup;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.lag.LagFeature;
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.QueueStanding;
+import io.apogeemq.broker.retry.deadletter.LetterTable;
+import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.group.ConsumeType;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
+import io.apogeemq.remoting.protocol.inspect.BrokerInspection.Arrivals;
+import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import io.apogeemq.remoting.protocol.redrive.LetterState;
+import io.apogeemq.remoting.protocol.redrive.LetterStates;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.read.TimeBoundary;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * Finds the groups that are about to lose messages, or that give messages up. Only queues with a
+ * backlog or with dead letters are read. Threads: the admin executor.
+ */
+final class BrokerInspector {
+    private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
+    private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
+
+    /** Younger messages are on their way, even if a full disk may delete them. */
+    private static final long MIN_AGE_MILLIS = Duration.ofMinutes(1).toMillis();
+
+    private final FeatureHost host;
+    private final MessageStore store;
+    private final TopicConfigs topics;
+    private final GroupFeature groups;
+    private final ConsumerOffsets offsets;
+    private final LagFeature lag;
+    private final LogGrowth growth;
+    private final LetterTable letters;
+
+    BrokerInspector(Core core, LagFeature lag, LogGrowth growth, LetterTable letters) {
+        this.host = core.host();
+        this.store = host.store();
+        this.topics = core.topics().configs();
+        this.groups = core.groups();
+        this.offsets = core.offsets().committed();
+        this.lag = lag;
+        this.growth = growth;
+        this.letters = letters;
+    }
+
+    BrokerInspection inspect() {
+        return new BrokerInspection(
+                expiring(), givenUp(), growth.bytesInHour(store.offsets().max()));
+    }
+
+    private List<TopicLag> expiring() {
+        BiFunction<String, TopicConfig, TopicLag> reading = lag.reading();
+        long reservedMillis =
+                RetentionKeys.read(host.live().values()).fileReservedTime().toMillis();
+        List<TopicLag> found = new ArrayList<>();
+        for (String group : offsets.groups()) {
+            if (GroupName.isSystem(group) || groups.configs().findOrNull(group) == null) {
+                continue;
+            }
+            for (String name : offsets.topicsOf(group)) {
+                topics.find(name)
+                        .filter(
+                                topic ->
+                                        topic.isReadable()
+                                                || topic.isWritable()) // else it has moved
+                        .filter(topic -> isWanted(group, name) && hasBacklog(group, topic))
+                        .map(topic -> reading.apply(group, topic))
+                        .filter(row -> isExpiring(row.lag(), reservedMillis))
+                        .ifPresent(row -> found.add(withoutQueues(row)));
+            }
+        }
+        found.sort(Comparator.comparingLong(row -> row.lag().retentionMillis().orElseThrow()));
+        return found.stream().limit(BrokerInspection.MAX_ROWS).toList();
+    }
+
+    /** Offsets outlast a subscription. Only members can tell that it has ended. */
+    private boolean isWanted(String name, String topic) {
+        ConsumerGroup group = groups.consumers().find(name);
+        return group.subscriptions().isEmpty()
+                || group.consumeType() == ConsumeType.CONSUME_ACTIVELY
+                || TopicName.isRetry(topic)
+                || group.subscriptionOrNull(topic) != null;
+    }
+
+    private boolean hasBacklog(String group, TopicConfig topic) {
+        for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
+            var at = QueueStanding.of(offsets, store, group, topic.topicName(), queueId);
+            if (at.hasOffset() && at.next() < at.end()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** With a short retention every message goes within a day, so half of its time must be over, too. */
+    private static boolean isExpiring(Lag lag, long reservedMillis) {
+        long left = lag.retentionMillis().orElse(Lag.NEVER);
+        long age = lag.oldestAgeMillis().orElse(0);
+        return left <= DAY_MILLIS
+                && age >= Math.max(MIN_AGE_MILLIS, Math.min(left, reservedMillis / 2))
+                && lag.catchUpMillis().orElse(Lag.NEVER) > left;
+    }
+
+    private static TopicLag withoutQueues(TopicLag row) {
+        return new TopicLag(
+                row.group(),
+                row.topic(),
+                row.brokerName(),
+                row.lag(),
+                List.of(),
+                row.isPaused(),
+                row.isBroadcasting(),
+                row.isFiltered(),
+                row.isPopping());
+    }
+
+    private List<Arrivals> givenUp() {
+        long now = host.clock().millis();
+        List<Arrivals> found = new ArrayList<>();
+        store.queueCounts()
+                .forEach(
+                        (topic, queues) -> {
+                            if (topic.equals(TopicName.TRANSACTION_CHECK_EXHAUSTED)
+                                    || (TopicName.isDeadLetter(topic)
+                                            && topics.find(topic).isPresent())) {
+                                arrivals(topic, queues, now).ifPresent(found::add);
+                            }
+                        });
+        found.sort(Comparator.comparingLong(Arrivals::quietMillis));
+        return found.stream().limit(BrokerInspection.MAX_ROWS).toList();
+    }
+
+    /** Of dead letters, only the open ones count as arrivals. */
+    private Optional<Arrivals> arrivals(String topic, int queues, long now) {
+        long stored = 0;
+        long inHour = 0;
+        long newest = 0;
+        for (int queueId = 0; queueId < queues; queueId++) {
+            long begin = store.minOffset(topic, queueId);
+            long end = store.maxOffset(topic, queueId);
+            LetterStates states = queueId == 0 ? letters.states(topic) : LetterStates.ALL_OPEN;
+            long logBegins =
+                    store.logMinOffset(topic, queueId); // this must not wait for the archive
+            List<LetterStates.Range> open = states.ranges(logBegins, end, LetterState.OPEN);
+            long last =
+                    open.isEmpty()
+                            ? 0
+                            : store.storeTimestamp(
+                                    topic, queueId, open.get(open.size() - 1).end() - 1);
+            stored += Math.max(0, end - begin);
+            newest = Math.max(newest, last);
+            if (last >= now - HOUR_MILLIS) {
+                long first =
+                        store.storeTimestamp(topic, queueId, logBegins) >= now - HOUR_MILLIS
+                                ? logBegins
+                                : store.offsetByTime(
+                                        topic, queueId, now - HOUR_MILLIS, TimeBoundary.LOWER);
+                inHour += states.count(Math.max(begin, first), end, LetterState.OPEN);
+            }
+        }
+        return inHour > 0
+                ? Optional.of(new Arrivals(topic, inHour, stored, Math.max(0, now - newest)))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,29 @@
+package io.apogeemq.broker.lookup.stored;
+
+import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
+import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.remoting.code.RequestCode.QUERY_MESSAGE;
+import static io.apogeemq.remoting.code.RequestCode.VIEW_MESSAGE_BY_ID;
+
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.state.StateFeature;
+
+/** Finds messages by id or by key. */
+public final class QueryFeature {
+    public QueryFeature(FeatureHost host, StateFeature state) {
+        var byId = new ViewMessageProcessor(host.store(), state.journal());
+        var byKey = new QueryMessageProcessor(host.store(), state.journal());
+        host.serve(
+                VIEW_MESSAGE_BY_ID,
+                host.ifConfirmed(byId::view),
+                ViewMessageProcessor.PERMISSION,
+                ADMIN,
+                ANY_ROLE);
+        host.serve(
+                QUERY_MESSAGE,
+                host.ifConfirmed(byKey::query),
+                QueryMessageProcessor.PERMISSION,
+                ADMIN,
+                ANY_ROLE);
+    }
+}

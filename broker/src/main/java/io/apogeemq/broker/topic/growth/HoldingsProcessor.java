@@ -1,0 +1,157 @@
+package io.apogeemq.broker.topic.growth;
+
+import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.delay.DelayedCount;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.topic.TopicFeature;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.growth.GroupOffsets;
+import io.apogeemq.remoting.protocol.growth.PendingWork;
+import io.apogeemq.remoting.protocol.growth.PendingWorkRequestHeader;
+import io.apogeemq.remoting.protocol.growth.Setting;
+import io.apogeemq.remoting.protocol.growth.TopicWork;
+import io.apogeemq.remoting.protocol.growth.Work;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.store.MessageReads;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+
+/**
+ * Tells what this broker holds, and takes settings from another one: its queues (GET_PENDING_WORK, 30072),
+ * and what its features have declared (GET_SETTINGS, PUT_SETTINGS and GET_UNFINISHED_WORK, 30073 to 30075).
+ *
+ * <p>Threads: admin.
+ */
+final class HoldingsProcessor {
+    private static final int TOPICS_PER_ANSWER = 500;
+    private static final int OFFSETS_PER_ANSWER = 100_000;
+
+    private final MessageReads store;
+    private final TopicFeature topics;
+    private final GroupFeature groups;
+    private final ConsumerOffsets offsets;
+    private final Core core;
+    private final GrowthPlans plans;
+    private final DelayedCount delayed;
+
+    HoldingsProcessor(Core core, GrowthPlans plans, DelayedCount delayed) {
+        this.core = core;
+        this.store = core.host().store();
+        this.topics = core.topics();
+        this.groups = core.groups();
+        this.offsets = core.offsets().committed();
+        this.plans = plans;
+        this.delayed = delayed;
+    }
+
+    void putSettings(RemotingCommand request, Reply reply) {
+        List<Runnable> changes = new ArrayList<>();
+        for (Setting setting : Setting.listOf(request.bodyBytes())) {
+            var setter =
+                    core.state()
+                            .holdings()
+                            .setter(setting.kind())
+                            .orElseThrow(() -> unknown(setting));
+            changes.add(() -> setter.accept(setting, reply));
+        }
+        core.state().confirmations().requireReplicas();
+        changes.forEach(Runnable::run);
+        core.state().confirmations().answer(reply);
+    }
+
+    private static RequestRefused unknown(Setting setting) {
+        return RequestRefused.invalid(
+                "this broker does not know the "
+                        + setting.name()
+                        + ": check the name, or upgrade it");
+    }
+
+    void unfinished(RemotingCommand request, Reply reply) {
+        String topic = request.fields().stringOr("topic", "");
+        boolean exists = topic.isEmpty() || topics.configs().find(topic).isPresent();
+        List<Work> work =
+                exists ? core.state().holdings().unfinished(plans.scope(topic)) : List.of();
+        reply.succeedWith(out -> out.beginObject().objects("work", work).endObject());
+    }
+
+    void queues(RemotingCommand request, Reply reply) {
+        var asked = PendingWorkRequestHeader.read(request.fields());
+        // For earlier releases of mqadmin.
+        long waiting =
+                asked.timersFrom() < 0
+                        ? 0
+                        : delayed.unlisted(plans.scope(asked.topic()), asked.timersFrom());
+        List<TopicWork> found = new ArrayList<>();
+        String continueAfter = "";
+        long size = 0;
+        for (TopicConfig topic : wanted(asked)) {
+            if (found.size() == TOPICS_PER_ANSWER || size > OFFSETS_PER_ANSWER) {
+                continueAfter = found.get(found.size() - 1).topic();
+                break;
+            }
+            TopicWork work = describe(topic);
+            found.add(work);
+            size += work.ends().size() * (2L + work.groups().size());
+        }
+        long sends = core.stats().counters().sentTotal();
+        reply.succeedWith(
+                new PendingWork(sends, waiting, delayed.timersFrom(), found, continueAfter));
+    }
+
+    private List<TopicConfig> wanted(PendingWorkRequestHeader asked) {
+        return (asked.topic().isEmpty()
+                        ? topics.configs().table().topics().values().stream()
+                        : topics.configs().find(asked.topic()).stream())
+                .filter(it -> it.topicName().compareTo(asked.after()) > 0)
+                .filter(it -> !topics.system().contains(it.topicName()))
+                .sorted(Comparator.comparing(TopicConfig::topicName))
+                .toList();
+    }
+
+    private TopicWork describe(TopicConfig config) {
+        String topic = config.topicName();
+        SortedSet<String> names = core.readersOf(topic);
+        List<String> withoutOffsets = core.state().holdings().readersWithoutOffsets(topic);
+        names.addAll(withoutOffsets);
+        List<GroupOffsets> sharing = new ArrayList<>();
+        List<String> broadcasting = new ArrayList<>();
+        for (String group : names) {
+            if (groups.consumers().find(group).isBroadcasting()) {
+                broadcasting.add(group);
+            } else if (withoutOffsets.contains(group)) { // it leaves nothing in the queues
+                sharing.add(
+                        new GroupOffsets(
+                                group, byQueue(config, id -> store.nextOffset(topic, id))));
+            } else {
+                sharing.add(
+                        new GroupOffsets(
+                                group, byQueue(config, id -> offsets.committed(group, topic, id))));
+            }
+        }
+        return new TopicWork(
+                config,
+                byQueue(config, id -> store.countFrom(topic, id)),
+                byQueue(config, id -> store.nextOffset(topic, id)),
+                sharing,
+                broadcasting,
+                names.stream().filter(group -> groups.locks().isLocked(group, topic)).toList(),
+                names.stream()
+                        .filter(group -> groups.configs().isReadForbidden(group, topic))
+                        .toList(),
+                core.state().holdings().owner(topic, names));
+    }
+
+    private static List<Long> byQueue(TopicConfig topic, IntToLongFunction offset) {
+        return IntStream.range(0, Math.max(topic.readQueueNums(), topic.writeQueueNums()))
+                .mapToLong(offset)
+                .boxed()
+                .toList();
+    }
+}

@@ -1,2 +1,0 @@
-/** Tests of the requests that serve backups. */
-package io.apogeemq.broker.backup;

@@ -1,0 +1,2 @@
+/** Tests of the requests that serve backups. */
+package io.apogeemq.broker.storage.backup;
