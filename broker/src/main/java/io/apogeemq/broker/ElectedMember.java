@@ -1,0 +1,145 @@
+package io.apogeemq.broker;
+
+import io.apogeemq.broker.RoleState.Phase;
+import io.apogeemq.broker.RoleState.Role;
+import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
+import io.apogeemq.broker.failover.Election;
+import io.apogeemq.broker.failover.FailoverConfig;
+import io.apogeemq.broker.failover.Leadership;
+import io.apogeemq.broker.failover.LogEpochs;
+import io.apogeemq.broker.failover.RoleKeeper;
+import io.apogeemq.broker.failover.Slaves;
+import io.apogeemq.broker.failover.Stall;
+import io.apogeemq.broker.failover.StartingMembers;
+import io.apogeemq.broker.replication.MemberStore;
+import io.apogeemq.common.concurrent.FailingTasks;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
+import io.apogeemq.store.LogOffsets;
+import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.flush.FlushConfig;
+import io.apogeemq.store.retention.DiskRoom;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** A broker whose master is elected, as its {@link RoleKeeper} sees it. Threads: any. */
+final class ElectedMember implements RoleKeeper.Broker {
+    private static final Duration SYNC_FLUSH_STALL = Duration.ofSeconds(10); // all sends time out
+    private static final Duration OTHER_STALL = Duration.ofMinutes(1);
+
+    private final Roles broker;
+    private final MemberStore store;
+    private final LogEpochs epochs;
+    private final RoleKeeper keeper;
+    private final StartingMembers starting;
+    private final Stall flushing;
+    private final Stall changing;
+
+    ElectedMember(
+            Roles broker,
+            MemberStore store,
+            BrokerConfig config,
+            StoreFiles files,
+            Machine machine) {
+        this.broker = broker;
+        this.store = store;
+        FailoverConfig failover = config.failover().orElseThrow();
+        FlushConfig flush = config.store().flush();
+        this.flushing =
+                new Stall(
+                        flush.isSync() ? SYNC_FLUSH_STALL : OTHER_STALL.plus(flush.interval()),
+                        machine.clock());
+        this.changing = new Stall(OTHER_STALL, machine.clock());
+        this.epochs = new LogEpochs(files, config.store().rootDir());
+        this.starting = new StartingMembers(config.identity(), failover, files, machine);
+        this.keeper = new RoleKeeper(config.identity(), failover, this, files, machine);
+    }
+
+    /** Once the store is open, the role keeper speaks for this broker. */
+    List<String> startingMembers() {
+        return store.get() == null ? starting.find() : List.of();
+    }
+
+    RoleKeeper keeper() {
+        return keeper;
+    }
+
+    LogEpochs epochs() {
+        return epochs;
+    }
+
+    Election election() {
+        return new Election(keeper::master, epochs, keeper::wake);
+    }
+
+    @Override
+    public void lead(Leadership leadership) {
+        broker.assign(new Role(BrokerRole.SYNC_MASTER, 0, leadership));
+    }
+
+    @Override
+    public void follow(long brokerId) {
+        broker.assign(new Role(BrokerRole.SLAVE, brokerId, Leadership.CONFIGURED));
+        broker.term().ifPresent(term -> keeper.master().ifPresent(term::follow));
+    }
+
+    @Override
+    public FailingTasks failingTasks() {
+        return store.get().failingTasks();
+    }
+
+    @Override
+    public long logEnd() {
+        return store.get().offsets().max();
+    }
+
+    @Override
+    public long confirmedOffset() {
+        return Math.min(store.get().confirmed().value(), logEnd());
+    }
+
+    @Override
+    public int epoch() {
+        return epochs.at(logEnd());
+    }
+
+    @Override
+    public int epochOfLastRecord() {
+        return epochs.at(logEnd() - 1);
+    }
+
+    @Override
+    public Condition condition() {
+        Phase phase = broker.phase();
+        LogOffsets at = store.get().offsets();
+        boolean flushHangs = flushing.isOverLimit(at.flushed() < at.max(), at.flushed());
+        boolean changeHangs =
+                changing.isOverLimit(phase == Phase.CHANGING, at.flushed() + at.dispatched());
+        if (phase == Phase.FAILED || store.isBroken() || flushHangs || changeHangs) {
+            return Condition.LEAVING;
+        }
+        if (store.isOutdated()) {
+            return Condition.OUTDATED;
+        }
+        return store.isIncomplete() ? Condition.RECOVERING : Condition.READY;
+    }
+
+    @Override
+    public DiskRoom room() {
+        return store.get().retention().room();
+    }
+
+    @Override
+    public void markOutdated() throws IOException {
+        store.markOutdated();
+    }
+
+    @Override
+    public Optional<Slaves> slaves(int epoch) {
+        return broker.term()
+                .filter(term -> condition() == Condition.READY)
+                .flatMap(term -> term.replication().slaves(epoch));
+    }
+}
