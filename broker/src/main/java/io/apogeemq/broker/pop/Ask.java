@@ -1,6 +1,5 @@
 package io.apogeemq.broker.pop;
 
-import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.read.EntryFilter;
@@ -17,36 +16,30 @@ record Ask(
         String topic,
         int queueId,
         EntryFilter filter,
-        boolean isOrderly,
+        Order order,
         String attemptId,
         boolean startsAtFirst,
         int lookAhead) {
 
-    Ask(
-            String group,
-            String topic,
-            int queueId,
-            EntryFilter filter,
-            boolean isOrderly,
-            String attemptId,
-            boolean startsAtFirst) {
-        this(group, topic, queueId, filter, isOrderly, attemptId, startsAtFirst, 0);
-    }
-
     /** For any message. */
     static Ask of(String group, String topic, int queueId) {
-        return new Ask(group, topic, queueId, EntryFilter.ALL, false, "", true);
+        return new Ask(group, topic, queueId, EntryFilter.ALL, Order.NONE, "", true, 0);
     }
 
     /** The same for a group that is ordered by key, whatever order the client has asked for. */
     Ask byKey(int maxWaiting) {
         // Each lease may have an id of its own, so it must be small.
         String attempt = attemptId.isEmpty() ? "" : Long.toHexString(LookAhead.hash(attemptId));
-        return new Ask(group, topic, queueId, filter, false, attempt, startsAtFirst, maxWaiting);
+        return new Ask(
+                group, topic, queueId, filter, Order.KEY, attempt, startsAtFirst, maxWaiting);
     }
 
     boolean isByKey() {
-        return lookAhead > 0;
+        return order == Order.KEY;
+    }
+
+    boolean isOrderly() {
+        return order == Order.QUEUE;
     }
 
     boolean reads(String storedTopic, int storedQueueId) {
@@ -69,20 +62,11 @@ record Ask(
     }
 
     boolean hasWork(PopQueue queue, MessageReads store) {
-        if (isByKey() || queue.isByKey()) {
-            return KeyPops.hasWork(
-                            queue,
-                            this,
-                            store.minOffset(queue.topic(), queue.queueId()),
-                            store.maxOffset(queue.topic(), queue.queueId()))
-                    || (isByKey() && KeyPops.hasOutFor(queue, attemptId));
-        }
-        long next = queue.next(isOrderly);
-        if (next == ConsumerOffsets.NO_OFFSET) {
-            next = store.minOffset(queue.topic(), queue.queueId());
-        }
-        return (next != PopQueue.BLOCKED && next < store.maxOffset(queue.topic(), queue.queueId()))
-                || queue.hasReturned(isOrderly, attemptId);
+        return queue.hasWork(
+                        this,
+                        store.minOffset(queue.topic(), queue.queueId()),
+                        store.maxOffset(queue.topic(), queue.queueId()))
+                || (isByKey() && queue.hasOutFor(attemptId));
     }
 
     /** For the log, so without what the client has chosen freely. */

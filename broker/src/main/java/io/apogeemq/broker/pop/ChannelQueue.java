@@ -12,7 +12,7 @@ import io.apogeemq.broker.offset.CommittedOffsets;
  *
  * <p>Threads: guarded by the monitor of its queue.
  */
-final class ChannelQueue implements OpenLeases, CommittedOffsets {
+final class ChannelQueue implements OpenLeases, CommittedOffsets, PopQueue.Home {
     private final LiteGroup group;
     private final Cursor cursor;
     private final PopQueue queue;
@@ -33,8 +33,8 @@ final class ChannelQueue implements OpenLeases, CommittedOffsets {
         return cursor;
     }
 
-    /** The queue may have something for the next pop. */
-    void offer() {
+    @Override
+    public void offer(PopQueue own) {
         if (!releaseIfEmpty()) {
             group.offer(cursor);
         }

@@ -7,8 +7,12 @@ import io.apogeemq.broker.lite.LiteGroups;
 import io.apogeemq.broker.lite.OpenLeases;
 import io.apogeemq.broker.lite.Subscriber;
 import io.apogeemq.broker.pull.WaitList;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lite.PopLiteRequestHeader;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.store.MessageReads;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,7 +21,7 @@ import java.util.List;
  *
  * <p>Threads: as its {@link Poll}.
  */
-final class ChannelReader {
+final class ChannelReader implements QueueChoice {
     /** Channels that one look tries. Most give a message, so an answer is full long before. */
     private static final int MAX_VISITS = 256;
 
@@ -27,37 +31,72 @@ final class ChannelReader {
     private final PopLiteRequestHeader header;
     private volatile Found found; // by the last look
 
-    ChannelReader(LiteGroups groups, PopLiteRequestHeader header) {
+    private ChannelReader(LiteGroups groups, PopLiteRequestHeader header) {
         this.groups = groups;
         this.header = header;
     }
 
-    /** @throws RequestRefused if the group can't read channels of the topic */
-    void admit(Reply reply) {
+    /** Handles POP_LITE_MESSAGE (200070), which is an orderly pop from the channels of one client. */
+    static void pop(PopProcessor pops, LiteGroups groups, RemotingCommand request, Reply reply) {
+        var lite = PopLiteRequestHeader.read(request.fields());
+        var header =
+                new PopMessageRequestHeader(
+                        lite.consumerGroup(),
+                        lite.topic(),
+                        PopMessageRequestHeader.ANY_QUEUE,
+                        lite.maxMsgNum(),
+                        lite.invisibleTime(),
+                        lite.pollTime(),
+                        lite.bornTime(),
+                        PopMessageRequestHeader.FROM_FIRST,
+                        "",
+                        "",
+                        true,
+                        lite.attemptId(),
+                        lite.hold());
+        pops.start(header, new ChannelReader(groups, lite), reply);
+    }
+
+    @Override
+    public void admit(Reply reply) {
         LiteGroup group = groups.admit(header.consumerGroup(), header.topic(), reply);
         Subscriber subscriber =
                 group.popping(header.clientId(), reply, header.reportUnsubscribed());
         found = new Found(group, subscriber, group.inboxOf(subscriber));
     }
 
-    WaitList waiting() {
+    @Override
+    public Ask inOrder(Ask sent, PopTopic parent, PopGate gate) {
+        return sent;
+    }
+
+    @Override
+    public RemotingCommand answer(PoppedRecords records, String brokerName, long rest) {
+        return records.toLiteResponse();
+    }
+
+    @Override
+    public WaitList waiting(PopTopic parent) {
         return found.inbox.waiting();
     }
 
-    boolean hasNews() {
+    @Override
+    public boolean hasNews(Ask ask, PopTopic parent, int queueCount, MessageReads store) {
         return found.group.hasNews(found.inbox);
     }
 
-    void passOn() {
+    @Override
+    public void passOn(Ask ask, PopTopic parent, MessageReads store) {
         found.group.passOn(found.inbox);
     }
 
-    void fill(Round round, PopTopic parent, PoppedRecords records) {
+    @Override
+    public void fill(Round round, PopTopic parent, TopicConfig config, boolean isRepeat) {
         LiteGroup group = found.group;
         List<Cursor> popped = new ArrayList<>();
         try {
             for (OpenLeases earlier : group.ofAttempt(found.subscriber, header.attemptId())) {
-                visit((ChannelQueue) earlier, round, records, popped);
+                visit((ChannelQueue) earlier, round, popped);
             }
             for (int left = Math.min(MAX_VISITS, group.turns(found.inbox));
                     left > 0 && round.hasRoom();
@@ -69,7 +108,7 @@ final class ChannelReader {
                     break;
                 }
                 var channel = (ChannelQueue) next;
-                visit(channel, round, records, popped);
+                visit(channel, round, popped);
                 if (round.hasSkippedCold()) { // or busy channels would keep it back for ever
                     group.keepTurn(found.inbox, channel.cursor());
                     break;
@@ -78,23 +117,22 @@ final class ChannelReader {
         } finally {
             if (!popped.isEmpty()) {
                 group.answered(found.subscriber, header.attemptId(), popped);
-                passOn();
+                group.passOn(found.inbox);
             }
         }
     }
 
-    private void visit(
-            ChannelQueue channel, Round round, PoppedRecords records, List<Cursor> popped) {
+    private void visit(ChannelQueue channel, Round round, List<Cursor> popped) {
         PopQueue queue = channel.queue();
-        int before = records.messages();
+        int before = round.records().messages();
         try {
-            round.takeFromChannel(queue);
+            round.repeatOrVisit(queue);
         } finally {
-            if (records.messages() > before) {
+            if (round.records().messages() > before) {
                 channel.describe();
                 popped.add(channel.cursor());
             } else if (!channel.releaseIfEmpty() && queue.hasReturned(true, "")) {
-                channel.offer(); // it was left out
+                queue.offer(); // it was left out
             }
         }
     }

@@ -17,21 +17,16 @@ final class Expiry {
     private static final long MAX_HOLD_MILLIS = Duration.ofHours(3).toMillis();
 
     private final Leases leases;
-    private final KeyLines lines; // null unless ordered by key
+    private final Lines lines;
     private final OrderlyAttempts orderly;
     private final long now;
     private final boolean isPulled;
     private final List<Leased> ending = new ArrayList<>();
     private boolean hasChanged;
 
-    Expiry(
-            Leases leases,
-            KeyLines linesOrNull,
-            OrderlyAttempts orderly,
-            long now,
-            boolean isPulled) {
+    Expiry(Leases leases, Lines lines, OrderlyAttempts orderly, long now, boolean isPulled) {
         this.leases = leases;
-        this.lines = linesOrNull;
+        this.lines = lines;
         this.orderly = orderly;
         this.now = now;
         this.isPulled = isPulled;
@@ -79,10 +74,11 @@ final class Expiry {
     /** Of orderly messages only the first can become a dead letter: the others may not have had their turn. */
     private void expireLease(int index) {
         Outcome outcome = outcome(index);
+        Order order = lines.orderOf(leases.grant(index));
         if (outcome == Outcome.LAPSED) {
             leases.grant(index).prefetcher().lapsed();
         }
-        if (outcome == Outcome.LAPSED && lines != null) { // there is no copy that could count it
+        if (outcome == Outcome.LAPSED && order == Order.KEY) { // no copy could count it
             boolean counts =
                     Redelivery.countsLapse(
                             leases.attempts(index),
@@ -100,12 +96,9 @@ final class Expiry {
             failures = mayLeave ? orderly.fail(leases.offset(index)) : 0;
         }
         leases.setState(
-                index,
-                mayLeave || isPulled
-                        ? State.ENDING
-                        : KeyLines.returned(lines, leases.offset(index)));
+                index, mayLeave || isPulled ? State.ENDING : lines.returned(leases.offset(index)));
         if (mayLeave || isPulled) {
-            ending.add(Leased.of(leases, index, failures, outcome, lines != null));
+            ending.add(Leased.of(leases, index, failures, outcome, lines));
         }
         hasChanged = true;
     }

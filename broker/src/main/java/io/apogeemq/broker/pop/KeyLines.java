@@ -16,7 +16,7 @@ import java.util.TreeMap;
  *
  * <p>Threads: guarded by the monitor of its {@link PopQueue}.
  */
-final class KeyLines {
+final class KeyLines implements Lines {
     /** A place and a line of its own, with their entries in the maps. */
     private static final int PLACE_BYTES = 256;
 
@@ -51,21 +51,29 @@ final class KeyLines {
         this.leases = leases;
     }
 
-    long bytes() {
-        return (long) leases.size() * PLACE_BYTES;
+    @Override
+    public long bytes(long next) {
+        return (long) leases.size() * PLACE_BYTES + LeasePages.bytes(leases, next);
     }
 
-    boolean knowsAllKeys() {
-        return byOffset.size() == leases.size();
+    @Override
+    public Order orderOf(Leases.Grant grant) {
+        return Order.KEY;
     }
 
-    /** The index of the first lease that is in no line yet, or {@link Leases#NONE}. */
-    int firstWithoutKey() {
-        return byOffset.isEmpty() ? leases.first() : leases.firstFrom(byOffset.lastKey() + 1);
+    @Override
+    public boolean serves(Order order) {
+        return order == Order.KEY && byOffset.size() == leases.size();
     }
 
-    /** Puts the {@link #firstWithoutKey} at the end of its line. */
-    void join(int index, long key) {
+    @Override
+    public long firstWithoutKey() {
+        int index = leases.firstFrom(byOffset.isEmpty() ? 0 : byOffset.lastKey() + 1);
+        return index == Leases.NONE ? -1 : leases.offset(index);
+    }
+
+    @Override
+    public void join(int index, long key) {
         Line line = byKey.computeIfAbsent(key, Line::new);
         var place = new Place(leases.offset(index), line);
         place.firstPopTime = leases.grant(index).popTime();
@@ -81,21 +89,22 @@ final class KeyLines {
         byOffset.put(place.offset, place);
     }
 
-    /** The state of a message that no consumer has any more: it waits if an earlier one of its key is open. */
-    static State returned(KeyLines linesOrNull, long offset) {
-        Place place = linesOrNull == null ? null : linesOrNull.byOffset.get(offset);
+    @Override
+    public State returned(long offset) {
+        Place place = byOffset.get(offset);
         return place != null && place.before != null ? State.WAITING : State.READY;
     }
 
-    void popped(long offset, long popTime) {
+    @Override
+    public void popped(long offset, long popTime) {
         Place place = byOffset.get(offset);
         if (place.firstPopTime == 0) {
             place.firstPopTime = popTime;
         }
     }
 
-    /** Call when a lease has ended: the next message of its key becomes ready. */
-    void leave(long offset) {
+    @Override
+    public void leave(long offset) {
         Place place = byOffset.remove(offset);
         if (place == null) {
             return;
@@ -117,17 +126,8 @@ final class KeyLines {
         }
     }
 
-    /** Makes all that waits ready. These lines are of no use afterwards. */
-    void dissolve() {
-        for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
-            if (leases.state(index) == State.WAITING) {
-                leases.setState(index, State.READY);
-            }
-        }
-    }
-
-    /** The popped messages that others have waited for longest. */
-    List<KeyHold> oldestHolds(int max, int lookAhead) {
+    @Override
+    public List<KeyHold> oldestHolds(int max, int lookAhead) {
         return byOffset.values().stream()
                 .filter(it -> it.before == null && it.behind != null && it.firstPopTime > 0)
                 .sorted(Comparator.comparingLong(it -> it.firstPopTime))
@@ -138,10 +138,10 @@ final class KeyLines {
 
     private KeyHold hold(Place first, int lookAhead) {
         int index = leases.find(first.offset);
-        String holder = leases.grant(index).keyHolder();
+
         return new KeyHold(
                 first.offset,
-                holder == null ? "" : holder,
+                leases.grant(index).keyHolder(),
                 first.firstPopTime,
                 leases.attempts(index),
                 first.line.length - 1,

@@ -165,11 +165,10 @@ final class LeaseKeeper implements AutoCloseable {
             List<PopQueue> queues =
                     asked.stream()
                             .flatMap(it -> it.queues().stream())
-                            .filter(it -> it.channelOrNull() == null)
+                            .filter(it -> !it.isChannel())
                             .distinct()
                             .toList();
-            boolean hasChannels =
-                    asked.stream().anyMatch(it -> it.queues().get(0).channelOrNull() != null);
+            boolean hasChannels = asked.stream().anyMatch(it -> it.queues().get(0).isChannel());
             isRecorded = table.record(queues) && (!hasChannels || channels.record());
         } finally {
             for (Recording recording : asked) {

@@ -19,7 +19,7 @@ record Leased(
         FAILED
     }
 
-    static Leased of(Leases leases, int index, int failures, Outcome outcome, boolean isByKey) {
+    static Leased of(Leases leases, int index, int failures, Outcome outcome, Lines lines) {
         Grant grant = leases.grant(index);
         return new Leased(
                 leases.offset(index),
@@ -27,7 +27,7 @@ record Leased(
                 failures,
                 grant,
                 outcome,
-                isByKey || grant.isOrderly());
+                lines.orderOf(grant) != Order.NONE);
     }
 
     boolean hasExpired() {

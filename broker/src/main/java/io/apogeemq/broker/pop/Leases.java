@@ -47,31 +47,25 @@ final class Leases {
      *
      * @param holder null unless they are held
      * @param prefetcher null unless the consumer is one
-     * @param keyHolder the consumer's address; null unless its group is ordered by key
+     * @param keyHolder the consumer's address; empty unless its group is ordered by key
      */
     record Grant(
             long popTime,
             long deadline,
-            boolean isOrderly,
+            Order order,
             String attemptId,
             Connection holder,
             Prefetcher prefetcher,
             String keyHolder) {
         /** Of messages that no pop has got yet. */
-        static final Grant NOBODY = new Grant(0, 0, false, "", null, null);
+        static final Grant NOBODY = new Grant(0, 0, Order.NONE, "");
 
-        Grant(
-                long popTime,
-                long deadline,
-                boolean isOrderly,
-                String attemptId,
-                Connection holder,
-                Prefetcher prefetcher) {
-            this(popTime, deadline, isOrderly, attemptId, holder, prefetcher, null);
+        Grant(long popTime, long deadline, Order order, String attemptId) {
+            this(popTime, deadline, order, attemptId, null, null, "");
         }
 
-        boolean isByKey() {
-            return keyHolder != null;
+        boolean isOrderly() {
+            return order == Order.QUEUE;
         }
 
         boolean dropsExpired() {
@@ -227,6 +221,24 @@ final class Leases {
         return NONE;
     }
 
+    /** The first lease from an index on that the pop with this id has got, or {@link #NONE}. */
+    int firstOutFor(String attemptId, int from) {
+        int index = attemptId.isEmpty() || count(State.OUT) == 0 ? NONE : from;
+        while (index != NONE
+                && !(state(index) == State.OUT && attemptId.equals(grant(index).attemptId()))) {
+            index = after(index);
+        }
+        return index;
+    }
+
+    void endWaiting() {
+        for (int index = first(); index != NONE; index = after(index)) {
+            if (state(index) == State.WAITING) {
+                setState(index, State.READY);
+            }
+        }
+    }
+
     long offset(int index) {
         return numbers[index * NUMBERS + OFFSET];
     }
@@ -374,17 +386,11 @@ final class Leases {
             long changedAt = popTime + in.next();
             int attempts = Math.toIntExact(in.next());
             int flags = Math.toIntExact(in.next());
-            boolean isOrderly = flags % 2 == 1;
-            int index =
-                    add(
-                            offset,
-                            new Grant(
-                                    popTime,
-                                    deadline,
-                                    isOrderly,
-                                    isOrderly ? attemptId : "",
-                                    null,
-                                    null));
+            Grant grant =
+                    flags % 2 == 1
+                            ? new Grant(popTime, deadline, Order.QUEUE, attemptId)
+                            : new Grant(popTime, deadline, Order.NONE, "");
+            int index = add(offset, grant);
             change(
                     index,
                     STATES[Objects.checkIndex(flags / 2, State.ENDING.ordinal())],

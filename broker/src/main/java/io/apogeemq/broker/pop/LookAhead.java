@@ -81,7 +81,7 @@ final class LookAhead {
             return;
         }
         for (int reads = 0; reads < MAX_READS; reads++) {
-            int room = Math.min(maxNew - added, KeyPops.roomAhead(queue, wanted, ask.lookAhead()));
+            int room = Math.min(maxNew - added, queue.roomAhead(wanted, ask.lookAhead()));
             if (room <= 0 || !readOn(Math.min(room, MESSAGES_PER_READ))) {
                 return;
             }
@@ -92,7 +92,7 @@ final class LookAhead {
     /** Of those from before a restart, or from before the group had the attribute. True if all are known. */
     private boolean readKeysOfLeases() {
         for (int reads = 0; reads < MAX_READS * MESSAGES_PER_READ; reads++) {
-            long offset = KeyPops.firstWithoutKey(queue);
+            long offset = queue.firstWithoutKey();
             if (offset < 0) {
                 return true;
             }
@@ -106,8 +106,7 @@ final class LookAhead {
                 if (OneMessage.isGone(result, offset)) {
                     queue.forget(offset);
                 } else if (found != null) {
-                    KeyPops.setKey(
-                            queue, offset, hash(keyOf(SourceRecord.of(found.slices().get(0)))));
+                    queue.setKey(offset, hash(keyOf(SourceRecord.of(found.slices().get(0)))));
                 } else {
                     return false;
                 }
@@ -155,7 +154,7 @@ final class LookAhead {
     }
 
     private boolean lineUp(long from, long[] offsets, long[] keys, long end) {
-        if (KeyPops.lineUp(queue, from, offsets, keys, end, ask.lookAhead())) {
+        if (queue.lineUp(from, offsets, keys, end, ask.lookAhead())) {
             added += offsets.length;
             return true;
         }

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.pop;
 
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pop.NotificationRequestHeader;
 import io.apogeemq.remoting.protocol.pop.NotificationResponseHeader;
@@ -45,12 +46,12 @@ final class NotificationProcessor {
 
     private static final class Notification extends Poll {
         Notification(Parts parts, Ask ask, long pollMillis, Reply reply) {
-            super(parts, ask, pollMillis, reply);
+            super(parts, ask, QueueChoice.IN_TURN, pollMillis, reply);
         }
 
         @Override
-        void look(PopTopic topic, int queues, boolean mayBlock) {
-            if (!ask.hasWork(topic, queues, parts.store())) {
+        void look(PopTopic topic, TopicConfig config, boolean mayBlock) {
+            if (!ask.hasWork(topic, config.readQueueNums(), parts.store())) {
                 await(null, false, mayBlock);
             } else if (parts.gate().room(topic) == 0
                     && topic.knownQueues().stream()

@@ -31,25 +31,19 @@ abstract class Poll implements Waiter {
 
     private final Ask sent;
 
-    /** Null unless it is a lite pop. */
-    final ChannelReader channels;
-
+    final QueueChoice choice;
     private final Reply reply;
     private final long deadlineNanos;
 
     // of the last look
     private volatile PopTopic popped;
     private volatile int queueCount;
-    private volatile boolean hasPriorities;
+
     private volatile boolean isHeld;
     private volatile boolean isAtLimit;
 
-    Poll(Parts parts, Ask ask, long pollMillis, Reply reply) {
-        this(parts, ask, null, pollMillis, reply);
-    }
-
-    Poll(Parts parts, Ask ask, ChannelReader channels, long pollMillis, Reply reply) {
-        this.channels = channels;
+    Poll(Parts parts, Ask ask, QueueChoice choice, long pollMillis, Reply reply) {
+        this.choice = choice;
         this.parts = parts;
         this.ask = ask;
         this.sent = ask;
@@ -63,7 +57,7 @@ abstract class Poll implements Waiter {
     }
 
     /** Answers, or calls {@link #await}. Nothing holds the group back. */
-    abstract void look(PopTopic topic, int queues, boolean mayBlock);
+    abstract void look(PopTopic topic, TopicConfig config, boolean mayBlock);
 
     /** @param isFull whether it could not wait because too many do */
     abstract void answerNothing(String why, boolean isFull);
@@ -73,16 +67,13 @@ abstract class Poll implements Waiter {
         try {
             TopicConfig config = parts.gate.admit(ask, reply);
             queueCount = config.readQueueNums();
-            hasPriorities = config.hasPriorities();
-            if (channels != null) {
-                channels.admit(reply);
-            }
+            choice.admit(reply);
             popped = parts.popped.findOrAdd(ask.group(), ask.topic());
             popped.chargeTo(reply.account().user());
-            ask = channels == null ? parts.gate.inOrderOfGroup(sent, popped) : sent;
+            ask = choice.inOrder(sent, popped, parts.gate);
             PopGate.Hold hold = parts.gate.holdOrNull(ask);
             if (hold == null) {
-                look(popped, queueCount, mayBlock);
+                look(popped, config, mayBlock);
             } else {
                 await(hold, false, mayBlock);
             }
@@ -118,20 +109,13 @@ abstract class Poll implements Waiter {
                         || (atLimit && ask.isByKey() && !holdOrNull.equals(PopGate.OVERLOADED));
         LongPollTable.ParkResult parked =
                 isWoken
-                        ? table.park(
-                                channels == null ? popped.waiting() : channels.waiting(),
-                                this,
-                                longest)
+                        ? table.park(choice.waiting(popped), this, longest)
                         : table.hold(this, longest);
         if (parked instanceof LongPollTable.Full full) {
             answerNothing(full.why(), true);
         } else if (parked == LongPollTable.Result.CLOSED) {
             answerNothing(why, false);
         }
-    }
-
-    final boolean hasPriorities() {
-        return hasPriorities;
     }
 
     final long nanosLeft() {
@@ -163,10 +147,7 @@ abstract class Poll implements Waiter {
         if (isHeld) {
             return !isAtLimit && parts.gate.holdOrNull(ask) == null;
         }
-        if (channels != null) {
-            return channels.hasNews();
-        }
-        return ask.hasWork(popped, queueCount, parts.store)
+        return choice.hasNews(ask, popped, queueCount, parts.store)
                 || parts.popped.findOrNull(ask.group(), ask.topic()) != popped;
     }
 
@@ -208,14 +189,6 @@ abstract class Poll implements Waiter {
 
     /** It may have been woken for a message that the others have not heard of. */
     final void passOn() {
-        if (channels != null) {
-            channels.passOn();
-            return;
-        }
-        for (PopQueue queue : popped.knownQueues()) {
-            if (ask.hasWork(queue, parts.store)) {
-                popped.offer(queue);
-            }
-        }
+        choice.passOn(ask, popped, parts.store);
     }
 }

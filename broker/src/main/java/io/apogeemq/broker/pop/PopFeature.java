@@ -163,8 +163,11 @@ public final class PopFeature {
                 serving.<RequestProcessor>map(
                         it ->
                                 (request, reply) ->
-                                        it.pops.popLite(
-                                                lite.groups().orElseThrow(), request, reply)),
+                                        ChannelReader.pop(
+                                                it.pops,
+                                                lite.groups().orElseThrow(),
+                                                request,
+                                                reply)),
                 Permission.consuming(),
                 IO,
                 MASTER);
@@ -280,12 +283,7 @@ public final class PopFeature {
     /** Of a group that is ordered by key: the popped messages of a queue that others have waited for longest. */
     public List<KeyHold> oldestKeyHolds(String group, String storedTopic, int queueId, int max) {
         return queue(group, storedTopic, queueId)
-                .flatMap(
-                        queue ->
-                                serving.map(it -> it.gate.lookAhead(queue.owner()))
-                                        .map(
-                                                lookAhead ->
-                                                        KeyPops.oldestHolds(queue, max, lookAhead)))
+                .map(it -> it.oldestHolds(max, serving.orElseThrow().gate.lookAhead(it.owner())))
                 .orElse(List.of());
     }
 

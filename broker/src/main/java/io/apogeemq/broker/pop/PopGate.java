@@ -26,7 +26,6 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageReads;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -74,7 +73,7 @@ final class PopGate {
     private final Map<Connection, Map<String, Prefetcher>> prefetchers =
             new ConcurrentHashMap<>(); // by group
     private volatile Limits limits; // written by: admin
-    private volatile Ranking ranking; // written by: admin
+    private volatile QueueChoice choice; // written by: admin
 
     PopGate(
             FeatureHost host,
@@ -89,8 +88,8 @@ final class PopGate {
         this.popped = popped;
         this.warnings = new LogThrottle(Duration.ofMinutes(1), host.clock());
         this.limits = Limits.of(host.live().values());
-        this.ranking = Ranking.of(host.live().values());
-        host.live().onChange(() -> ranking = Ranking.of(host.live().values()));
+        this.choice = Ranking.of(host.live().values(), groups.configs());
+        host.live().onChange(() -> choice = Ranking.of(host.live().values(), groups.configs()));
         host.onDisconnect(prefetchers::remove);
         host.live().onChange(() -> limits = Limits.of(host.live().values()));
     }
@@ -103,9 +102,10 @@ final class PopGate {
                 pop.topic(),
                 pop.queueId(),
                 groups.filters().filter(pop.expType(), pop.exp()),
-                pop.order(),
+                pop.order() ? Order.QUEUE : Order.NONE,
                 attemptId,
-                pop.initMode() == PopMessageRequestHeader.FROM_FIRST);
+                pop.initMode() == PopMessageRequestHeader.FROM_FIRST,
+                0);
     }
 
     /** @throws RequestRefused if the filter or the id is invalid */
@@ -116,9 +116,10 @@ final class PopGate {
                 notification.topic(),
                 notification.queueId(),
                 groups.filters().filter(notification.expType(), notification.exp()),
-                notification.order(),
+                notification.order() ? Order.QUEUE : Order.NONE,
                 attemptId,
-                true);
+                true,
+                0);
     }
 
     /** Hot. */
@@ -169,12 +170,9 @@ final class PopGate {
         return checks.admitPop(ask.group(), ask.topic(), ask.queueId(), reply);
     }
 
-    /** For a pop of a priority topic: see {@link Ranking#queuesOrNull}. */
-    List<PopQueue> rankedOrNull(Ask ask, PopTopic topic, int queueCount, boolean isRepeat) {
-        SubscriptionGroupConfig group = groups.configs().findOrNull(ask.group());
-        return group == null || ask.isOrderly() || ask.queueId() >= 0
-                ? null
-                : ranking.queuesOrNull(topic, queueCount, group, isRepeat);
+    /** For pops from the queues of a topic. */
+    QueueChoice choice() {
+        return choice;
     }
 
     /** Why the group gets nothing now; null if nothing holds it back. Hot. */

@@ -3,14 +3,13 @@ package io.apogeemq.broker.pop;
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.flow.GroupPace;
-import io.apogeemq.broker.lite.LiteGroups;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.pull.Reads;
 import io.apogeemq.common.topic.LightQueueName;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.lite.PopLiteRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PopMessageResponseHeader;
 import io.apogeemq.remoting.server.Reply;
@@ -18,7 +17,6 @@ import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.ArchiveNotReady;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -65,31 +63,10 @@ final class PopProcessor implements RequestProcessor {
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
-        start(PopMessageRequestHeader.read(request.fields()), null, reply);
+        start(PopMessageRequestHeader.read(request.fields()), parts.gate().choice(), reply);
     }
 
-    /** Handles POP_LITE_MESSAGE (200070), which is an orderly pop from the channels of one client. */
-    void popLite(LiteGroups groups, RemotingCommand request, Reply reply) {
-        var lite = PopLiteRequestHeader.read(request.fields());
-        var header =
-                new PopMessageRequestHeader(
-                        lite.consumerGroup(),
-                        lite.topic(),
-                        PopMessageRequestHeader.ANY_QUEUE,
-                        lite.maxMsgNum(),
-                        lite.invisibleTime(),
-                        lite.pollTime(),
-                        lite.bornTime(),
-                        PopMessageRequestHeader.FROM_FIRST,
-                        "",
-                        "",
-                        true,
-                        lite.attemptId(),
-                        lite.hold());
-        start(header, new ChannelReader(groups, lite), reply);
-    }
-
-    private void start(PopMessageRequestHeader header, ChannelReader channelsOrNull, Reply reply) {
+    void start(PopMessageRequestHeader header, QueueChoice choice, Reply reply) {
         if (header.maxMsgNums() < 1 || header.maxMsgNums() > PopMessageRequestHeader.MAX_MESSAGES) {
             throw RequestRefused.invalid(
                     "maxMsgNums '"
@@ -102,14 +79,14 @@ final class PopProcessor implements RequestProcessor {
             throw RequestRefused.invalid("a one-way pop would lease messages to nobody");
         }
         Ask ask = parts.gate().ask(header);
-        new Pop(header, ask, channelsOrNull, reply).run(false);
+        new Pop(header, ask, choice, reply).run(false);
     }
 
     private final class Pop extends Poll {
         private final PopMessageRequestHeader header;
 
-        Pop(PopMessageRequestHeader header, Ask ask, ChannelReader channelsOrNull, Reply reply) {
-            super(PopProcessor.this.parts, ask, channelsOrNull, header.pollTime(), reply);
+        Pop(PopMessageRequestHeader header, Ask ask, QueueChoice choice, Reply reply) {
+            super(PopProcessor.this.parts, ask, choice, header.pollTime(), reply);
             this.header = header;
         }
 
@@ -119,7 +96,7 @@ final class PopProcessor implements RequestProcessor {
         }
 
         @Override
-        void look(PopTopic topic, int queues, boolean mayBlock) {
+        void look(PopTopic topic, TopicConfig config, boolean mayBlock) {
             long now = parts.clock().millis();
             Prefetcher prefetcher = parts.gate().prefetcherOrNull(ask, reply().connection());
             if (prefetcher != null && prefetcher.isOverloaded(now)) {
@@ -132,11 +109,11 @@ final class PopProcessor implements RequestProcessor {
                             new Leases.Grant(
                                     now,
                                     now + header.invisibleTime(),
-                                    ask.isOrderly(),
+                                    ask.order(),
                                     ask.attemptId(),
                                     header.hold() ? reply().connection() : null,
                                     prefetcher,
-                                    ask.isByKey() ? reply().connection().remoteText() : null));
+                                    ask.isByKey() ? reply().connection().remoteText() : ""));
             GroupPace pace = parts.gate().paceOrNull(ask);
             int messages =
                     pace == null ? header.maxMsgNums() : pace.trimMessages(header.maxMsgNums());
@@ -151,22 +128,9 @@ final class PopProcessor implements RequestProcessor {
                             pace == null ? bytes : pace.trimBytes(bytes),
                             room,
                             mayBlock);
-            List<PopQueue> ranked =
-                    hasPriorities()
-                            ? parts.gate().rankedOrNull(ask, topic, queues, mayBlock)
-                            : null;
+            topic.notePop(now);
             try {
-                if (ranked == null) {
-                    boolean retriesFirst = topic.beginPop(now, mayBlock);
-                    if (channels == null) {
-                        round.takeFrom(topic, queues, retriesFirst);
-                    } else {
-                        channels.fill(round, topic, records);
-                    }
-                } else {
-                    topic.notePop(now);
-                    round.takeInOrder(ranked);
-                }
+                choice.fill(round, topic, config, mayBlock);
             } catch (RuntimeException e) {
                 if (records.messages() == 0) { // else one bad queue would keep back the others
                     throw e;
@@ -273,9 +237,7 @@ final class PopProcessor implements RequestProcessor {
                 return takenBack(records, "the connection is closed");
             }
             stats.delivered(ask.group(), ask.topic(), records.messages(), records.bytes());
-            return channels == null
-                    ? records.toResponse(brokerName, rest)
-                    : records.toLiteResponse();
+            return choice.answer(records, brokerName, rest);
         }
 
         private RemotingCommand takenBack(PoppedRecords records, String why) {

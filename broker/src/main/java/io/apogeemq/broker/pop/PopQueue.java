@@ -13,7 +13,6 @@ import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.read.EntryFilter;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -36,11 +35,10 @@ import java.util.SortedMap;
  * </pre>
  *
  * <p>If the group is ordered by key, a message gets its lease when the {@link LookAhead} reads it, and is retried in
- * place like an orderly one. {@link KeyPops} has the steps of such pops, {@link Expiry} the rules for leases whose
+ * place like an orderly one. {@link Lines} knows who waits for whom, {@link Expiry} the rules for leases whose
  * time is over, and {@link LeaseRow} the recorded form.
  *
  * <p>Threads: guarded by its monitor, which is not held while messages are read. So an ack in time always counts.
- * Methods that use leases or offsets and are not synchronized need a caller that holds it.
  */
 final class PopQueue {
     /** In place of an offset: orderly leases are open, or the queue is closed. */
@@ -59,7 +57,17 @@ final class PopQueue {
         STALE
     }
 
+    /** Where pops and the {@link LeaseKeeper} find a queue. */
+    interface Home {
+        /** The queue may have something for a waiting pop. */
+        void offer(PopQueue queue);
+
+        /** The queue has leases, or changes to record. */
+        default void watch(PopQueue queue) {}
+    }
+
     private final PopTopic owner;
+    private final Home home;
     private final TopicMark mark;
     private final String topic;
     private final int queueId;
@@ -68,8 +76,8 @@ final class PopQueue {
     // guarded by this
     private final Leases leases;
     private final OrderlyAttempts orderly = new OrderlyAttempts();
-    private volatile KeyLines lines; // null unless ordered by key; read without the lock by isByKey
-    private LeasePages pages; // null unless it is, or has pages left to remove
+    private final LeasePages pages = new LeasePages();
+    private volatile Lines lines = Lines.NONE; // read without the lock by isByKey
     private long next = ConsumerOffsets.NO_OFFSET;
     private long committed = ConsumerOffsets.NO_OFFSET; // as this queue has last seen or set it
     private Charge charge = Charge.NONE; // null: stopped
@@ -79,10 +87,11 @@ final class PopQueue {
     private boolean isChanged;
     private boolean isWatched;
     private boolean isClosed;
-    private long awaitedSinceMillis; // 0 unless ranked pops wait for the archive
+    private long awaitedSinceMillis; // 0 unless pops wait for the archive
 
     PopQueue(PopTopic owner, TopicMark mark, int queueId, ConsumerOffsets offsets) {
         this.owner = owner;
+        this.home = owner;
         this.mark = mark;
         this.topic = owner.storedTopic(mark);
         this.queueId = queueId;
@@ -98,12 +107,16 @@ final class PopQueue {
         this.topic = lightQueue;
         this.queueId = 0;
         this.offsets = channel;
+        this.home = channel;
         this.leases = new Leases(Leases.CHANNEL_CAPACITY);
     }
 
-    /** Null for a queue of a topic. */
-    ChannelQueue channelOrNull() {
-        return offsets instanceof ChannelQueue channel ? channel : null;
+    boolean isChannel() {
+        return home != owner;
+    }
+
+    void offer() {
+        home.offer(this);
     }
 
     synchronized int leaseCount() {
@@ -135,7 +148,7 @@ final class PopQueue {
         return isClosed || (isOrderly && leases.size() > 0) ? BLOCKED : next;
     }
 
-    /** Notes that a ranked pop lacks the next message, and returns for how many milliseconds pops have done so. */
+    /** Notes that a pop lacks the next message, and returns for how many milliseconds pops have done so. */
     synchronized long noteAwaited(long now) {
         awaitedSinceMillis = awaitedSinceMillis == 0 ? now : awaitedSinceMillis;
         return now - awaitedSinceMillis;
@@ -181,7 +194,7 @@ final class PopQueue {
      * @return the earlier deliveries of each; empty if all are new, null if another pop was faster
      */
     synchronized int[] leaseOrNull(long from, long[] found, long end, Grant grant) {
-        if (lines != null || readFrom(grant) != from || !followsReset(from)) {
+        if (!lines.serves(grant.order()) || readFrom(grant) != from || !followsReset(from)) {
             return null;
         }
         int[] attempts = ALL_NEW;
@@ -203,7 +216,7 @@ final class PopQueue {
         return attempts;
     }
 
-    boolean followsReset(long from) {
+    private boolean followsReset(long from) {
         if (offsets.isResetPending(owner.group(), topic, queueId)
                 && offsets.commit(owner.group(), topic, queueId, from) != CommitResult.STORED) {
             resets--; // it came while this queue was following it: follow again
@@ -235,8 +248,7 @@ final class PopQueue {
     synchronized List<Leased> leaseAgain(Grant grant, int max, int span) {
         follow();
         List<Leased> taken = new ArrayList<>();
-        boolean fits = lines == null ? !grant.isByKey() : grant.isByKey() && lines.knowsAllKeys();
-        if (!fits || !hasReturned(grant.isOrderly(), "") || rewinds(grant)) {
+        if (!lines.serves(grant.order()) || !hasReturned(grant.isOrderly(), "") || rewinds(grant)) {
             return taken;
         }
         for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
@@ -248,10 +260,8 @@ final class PopQueue {
                 break;
             } else if (leases.state(index) == State.READY) {
                 leases.grant(index, grant);
-                if (lines != null) {
-                    lines.popped(leases.offset(index), grant.popTime());
-                }
-                taken.add(Leased.of(leases, index, 0, Leased.Outcome.RETURNED, lines != null));
+                lines.popped(leases.offset(index), grant.popTime());
+                taken.add(Leased.of(leases, index, 0, Leased.Outcome.RETURNED, lines));
             }
         }
         firstDeadline = Math.min(firstDeadline, grant.deadline());
@@ -259,43 +269,123 @@ final class PopQueue {
         return taken;
     }
 
+    /** Whether a pop would find something, if the store has the messages from {@code begin} to below {@code end}. */
+    synchronized boolean hasWork(Ask ask, long begin, long end) {
+        if (!canAdapt(ask.order())) {
+            return false;
+        }
+        int waiting = leases.count(State.WAITING);
+        boolean mayRead =
+                switch (ask.order()) {
+                    case NONE -> true;
+                    case QUEUE -> leases.size() == 0;
+                    case KEY -> waiting < ask.lookAhead();
+                };
+        return (mayRead && (next == ConsumerOffsets.NO_OFFSET ? begin : next) < end)
+                || hasReturned(ask.isOrderly(), ask.attemptId())
+                || (waiting > 0 && !ask.isByKey());
+    }
+
     // ---- order by key
 
     boolean isByKey() {
-        return lines != null;
+        return lines instanceof KeyLines;
     }
 
-    Leases leases() {
-        return leases;
+    /** Begins or ends the order by key, and returns whether a pop in this order may take messages. */
+    synchronized boolean adapt(Order order) {
+        if (!canAdapt(order)) {
+            return false;
+        }
+        if (order != Order.KEY) {
+            endLines();
+        } else if (!isByKey()) {
+            if (hasOrderlyLeases()) {
+                rewind();
+            }
+            beginLines();
+        }
+        return true;
     }
 
-    KeyLines linesOrNull() {
-        return lines;
+    /** A switch between the order of the queue and that of its keys waits until no consumer has a message. */
+    private boolean canAdapt(Order order) {
+        follow();
+        boolean isSwitch =
+                isByKey() ? order == Order.QUEUE : order == Order.KEY && hasOrderlyLeases();
+        return !isClosed && (!isSwitch || leases.isNothingOut());
     }
 
-    /** Call when leases were added up to an offset. */
-    void advanceTo(long offset) {
-        next = offset;
+    synchronized boolean hasOutFor(String attemptId) {
+        return leases.firstOutFor(attemptId, leases.first()) != Leases.NONE;
+    }
+
+    /** Takes back the messages of a pop whose answer seems to be lost. No attempt counts. */
+    synchronized void takeBackAttempt(String attemptId) {
+        for (int index = leases.firstOutFor(attemptId, leases.first());
+                index != Leases.NONE;
+                index = leases.firstOutFor(attemptId, leases.after(index))) {
+            takeBack(leases.offset(index), leases.grant(index).popTime());
+        }
+    }
+
+    synchronized long firstWithoutKey() {
+        return lines.firstWithoutKey();
+    }
+
+    synchronized void setKey(long offset, long key) {
+        if (lines.firstWithoutKey() == offset) {
+            lines.join(leases.find(offset), key);
+        }
+    }
+
+    /** How many more keys to read for a pop: none if enough is ready. */
+    synchronized int roomAhead(int wanted, int lookAhead) {
+        return leases.count(State.READY) >= wanted ? 0 : lookAhead - leases.count(State.WAITING);
+    }
+
+    /**
+     * Puts messages that were read from {@link #next} on into their lines, as far as the look-ahead has room.
+     *
+     * @param end where the next read begins
+     * @return false if another pop was faster
+     */
+    synchronized boolean lineUp(long from, long[] found, long[] keys, long end, int lookAhead) {
+        if (next(false) != from || !lines.serves(Order.KEY) || !followsReset(from)) {
+            return false;
+        }
+        int taken = 0;
+        for (; taken < found.length && leases.count(State.WAITING) < lookAhead; taken++) {
+            lines.join(leases.addUnpopped(found[taken]), keys[taken]);
+        }
+        next = taken < found.length ? found[taken] : end;
         settle();
+        return true;
     }
 
-    boolean hasOrderlyLeases() {
+    synchronized List<KeyHold> oldestHolds(int max, int lookAhead) {
+        follow();
+        return lines.oldestHolds(max, lookAhead);
+    }
+
+    private boolean hasOrderlyLeases() {
         int first = leases.firstFrom(committed);
         return first != Leases.NONE && leases.grant(first).isOrderly();
     }
 
-    void beginLines() {
+    private void beginLines() {
         lines = new KeyLines(leases);
-        pages = pages == null ? new LeasePages() : pages;
         leases.noteChangesIn(pages);
         notePages();
     }
 
-    void endLines() {
-        lines.dissolve();
-        lines = null;
-        leases.noteChangesIn(null);
-        notePages();
+    private void endLines() {
+        if (isByKey()) {
+            leases.endWaiting();
+            lines = Lines.NONE;
+            leases.noteChangesIn(null);
+            notePages();
+        }
     }
 
     private void notePages() {
@@ -326,10 +416,8 @@ final class PopQueue {
             if (grant.dropsExpired()) {
                 grant.prefetcher().acknowledged();
             }
-            if (lines != null
-                    ? leases.count(State.READY) > 0 || leases.isNothingOut()
-                    : grant.isOrderly() && leases.isNothingOut()) {
-                owner.offer(this);
+            if (lines.orderOf(grant).isUnblocked(leases)) {
+                offer();
             }
         }
         return validity;
@@ -353,12 +441,12 @@ final class PopQueue {
         State state =
                 !isFree
                         ? State.PUT_OFF
-                        : deadline > now ? State.GIVEN_BACK : KeyLines.returned(lines, offset);
+                        : deadline > now ? State.GIVEN_BACK : lines.returned(offset);
         leases.change(index, state, changedAt, deadline);
         firstDeadline = Math.min(firstDeadline, deadline);
         settle();
         if (state == State.READY) {
-            owner.offer(this);
+            offer();
         }
         Grant grant = leases.grant(index);
         return OptionalLong.of(grant.isOrderly() ? grant.popTime() : changedAt);
@@ -398,7 +486,7 @@ final class PopQueue {
      */
     synchronized List<Leased> expire(long now, boolean isPulled, int max) {
         follow();
-        if (isPulled && lines != null) {
+        if (isPulled && isByKey()) {
             rewind();
         }
         if (now < firstDeadline && !(isPulled && leases.count(State.READY) > 0)) {
@@ -409,7 +497,7 @@ final class PopQueue {
         firstDeadline = expiry.run(max);
         isChanged |= expiry.hasChanged();
         if (leases.count(State.READY) > ready) {
-            owner.offer(this);
+            offer();
         }
         return expiry.ending();
     }
@@ -421,15 +509,15 @@ final class PopQueue {
         if (index == Leases.NONE || leases.state(index) != State.ENDING) {
             return; // a reset came between
         }
-        boolean wasOrderly = leases.grant(index).isOrderly();
+        Order order = lines.orderOf(leases.grant(index));
         if (hasLeft) {
             remove(index);
         } else {
-            leases.setState(index, KeyLines.returned(lines, offset));
+            leases.setState(index, lines.returned(offset));
         }
         settle();
-        if (wasOrderly || lines != null || !hasLeft) {
-            owner.offer(this);
+        if (order != Order.NONE || !hasLeft) {
+            offer();
         }
     }
 
@@ -446,7 +534,7 @@ final class PopQueue {
      */
     synchronized void handOver() {
         follow();
-        if (lines != null || hasOrderlyLeases()) {
+        if (isByKey() || hasOrderlyLeases()) {
             rewind();
         } else if (leases.firstFrom(committed) != Leases.NONE) {
             commit(next);
@@ -455,19 +543,17 @@ final class PopQueue {
     }
 
     /** Has all from the first open message on come again. */
-    void rewind() {
+    private void rewind() {
         endLeases(committed, next);
         next = committed;
-        if (lines != null) {
-            endLines();
-        }
+        endLines();
         settle();
     }
 
     /** Makes ready leases of the next messages of a retry topic, for {@link #expire} to move. */
     synchronized void collect(long begin, long end, int max) {
         startAt(begin);
-        if (lines != null) {
+        if (isByKey()) {
             rewind();
         }
         if (next(false) < 0 || next >= end || leases.size() >= max) {
@@ -503,7 +589,7 @@ final class PopQueue {
     }
 
     private long bytes() {
-        long ofKeys = lines == null ? 0 : lines.bytes() + LeasePages.bytes(leases, next);
+        long ofKeys = lines.bytes(next);
         return leases.bytes()
                 + (ofKeys + CHARGE_STEP_BYTES - 1) / CHARGE_STEP_BYTES * CHARGE_STEP_BYTES;
     }
@@ -518,7 +604,7 @@ final class PopQueue {
     // ---- the committed offset
 
     /** Follows what others have done to the committed offset. */
-    void follow() {
+    private void follow() {
         int resetsNow = offsets.resets(owner.group(), topic, queueId);
         long now = offsets.committed(owner.group(), topic, queueId);
         if (now == committed && resetsNow == resets) {
@@ -550,9 +636,7 @@ final class PopQueue {
     private void remove(int index) {
         long offset = leases.offset(index);
         leases.remove(index);
-        if (lines != null) {
-            lines.leave(offset);
-        }
+        lines.leave(offset);
     }
 
     /** Call after each change: commits up to the first lease. */
@@ -577,9 +661,9 @@ final class PopQueue {
             owner.countLeases(leases.size() - counted);
             counted = leases.size();
         }
-        if (!isWatched && channelOrNull() == null) { // their groups list the channels
+        if (!isWatched) {
             isWatched = true;
-            owner.watch(this);
+            home.watch(this);
         }
     }
 
@@ -598,17 +682,13 @@ final class PopQueue {
         return Optional.of(
                 new LeaseRow(
                         cell,
-                        LeaseRow.encode(committed, next, leases, lines != null),
-                        pages == null
-                                ? Collections.emptySortedMap()
-                                : pages.take(leases, lines != null)));
+                        LeaseRow.encode(committed, next, leases, isByKey()),
+                        pages.take(leases, isByKey())));
     }
 
     /** The last change did not reach the journal. */
     synchronized void keepChange(LeaseRow row) {
-        if (pages != null) {
-            pages.noteUnrecorded(row.pages());
-        }
+        pages.noteUnrecorded(row.pages());
         noteChange();
     }
 
@@ -617,9 +697,7 @@ final class PopQueue {
         if (!isChanged && leases.size() == 0) {
             isWatched = false;
             leases.shrink();
-            lines = null;
-            pages = null;
-            leases.noteChangesIn(null);
+            endLines();
             chargeForLeases();
             owner.unwatch(this);
         }
@@ -632,11 +710,7 @@ final class PopQueue {
      * @return false if it is damaged
      */
     synchronized boolean restore(byte[] row, SortedMap<Long, byte[]> recordedPages, long end) {
-        if (!recordedPages
-                .isEmpty()) { // all are written anew, since a former master may have other ones
-            pages = new LeasePages();
-            pages.noteAgain(recordedPages);
-        }
+        pages.noteAgain(recordedPages); // a former master may have other ones
         Optional<LeaseRow.Head> head = LeaseRow.decode(row, recordedPages, leases);
         boolean isIntact = head.isPresent();
         if (isIntact) {

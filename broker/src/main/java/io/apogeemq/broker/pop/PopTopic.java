@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * <p>Threads: safe for any thread; lookups take no lock.
  */
-final class PopTopic {
+final class PopTopic implements PopQueue.Home {
     private static final PopQueue[] NO_QUEUES = {};
     private static final int MARKS = TopicMark.values().length;
 
@@ -32,11 +32,7 @@ final class PopTopic {
     private volatile long lastPopMillis;
     private volatile Account payer = Account.UNLIMITED; // until the first pop
 
-    // They only spread the work, so updates may be lost.
-    private int pops;
-    private int firstQueue;
-    private final Ranking.Share ranked = new Ranking.Share();
-    private final Ranking.Share retriesAhead = new Ranking.Share();
+    private final Turns turns = new Turns();
 
     PopTopic(PopTopics all, String group, String topic, AtomicInteger leasesOfGroup) {
         this.all = all;
@@ -124,43 +120,23 @@ final class PopTopic {
         return !isV1Foreign;
     }
 
-    /** Whether this pop serves retries first. Neither they nor new messages can starve the other. */
-    boolean beginPop(long nowMillis, boolean isRepeat) {
-        notePop(nowMillis);
-        return (isRepeat ? pops - 1 : pops++) % 2 == 0;
-    }
-
     void notePop(long nowMillis) {
         if (nowMillis != lastPopMillis) {
             lastPopMillis = nowMillis;
         }
     }
 
-    Ranking.Share ranked() {
-        return ranked;
-    }
-
-    Ranking.Share retriesAhead() {
-        return retriesAhead;
-    }
-
-    /** The queue that a pop looks at first: each in turn. A repeated look takes no new turn. */
-    int firstQueue(int queueCount, boolean isRepeat) {
-        return Math.floorMod(isRepeat ? firstQueue - 1 : firstQueue++, queueCount);
+    Turns turns() {
+        return turns;
     }
 
     long lastPopMillis() {
         return lastPopMillis;
     }
 
-    /** Wakes a pop if the queue has something for one. */
-    void offer(PopQueue queue) {
-        ChannelQueue channel = queue.channelOrNull();
-        if (channel != null) {
-            channel.offer();
-        } else {
-            all.longPolls().wake(waiting, queue.topic(), queue.queueId());
-        }
+    @Override
+    public void offer(PopQueue queue) {
+        all.longPolls().wake(waiting, queue.topic(), queue.queueId());
     }
 
     /** The user who pops pays for the leases. Hot. */
@@ -192,7 +168,8 @@ final class PopTopic {
         all.countLeases(more);
     }
 
-    void watch(PopQueue queue) {
+    @Override
+    public void watch(PopQueue queue) {
         all.watch(queue);
     }
 

@@ -16,7 +16,6 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
-import io.apogeemq.common.message.Priority;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
@@ -27,8 +26,6 @@ import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.read.ArchiveNotReady;
 import io.apogeemq.store.read.ReadResult;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
@@ -143,12 +140,7 @@ final class Redelivery {
             warn(popped, "the broker has too many topics, or the name would be too long");
             return false;
         }
-        int level =
-                isPulled
-                        ? 0
-                        : Priority.queue(
-                                queue.queueId(),
-                                Math.min(levels(popped), topics.queuesInUse(target.get())));
+        int level = isPulled ? 0 : Ranking.retryQueue(topics, queue, target.get());
         Copy copy =
                 withPopTime(
                         Returns.copy(message, popped.topic(), target.get(), level)
@@ -223,28 +215,8 @@ final class Redelivery {
         Optional<String> created =
                 created(TopicConfig.of(queue.topic(), 1, 1, QueuePermission.READ_WRITE));
         created.ifPresent(topic -> queue.startAt(store.minOffset(topic, 0)));
-        created.flatMap(topics::find).ifPresent(topic -> addLevels(topic, levels(popped)));
+        created.flatMap(topics::find).ifPresent(topic -> Ranking.addLevels(topics, topic, popped));
         return created;
-    }
-
-    /** 0 unless it is a priority topic. */
-    private int levels(PopTopic popped) {
-        return topics.find(popped.topic())
-                .filter(TopicConfig::hasPriorities)
-                .map(TopicConfig::readQueueNums)
-                .orElse(0);
-    }
-
-    /** The retry topic of a priority topic is one too, so that lag, moves and redrives know its queues for levels. */
-    private void addLevels(TopicConfig retries, int levels) {
-        if (levels == 0
-                || (retries.hasPriorities() && topics.queuesInUse(retries.topicName()) >= levels)) {
-            return;
-        }
-        Map<String, String> attributes = new HashMap<>(retries.attributes());
-        attributes.put(TopicConfig.ATTRIBUTE_MESSAGE_TYPE, TopicConfig.MESSAGE_TYPE_PRIORITY);
-        int queues = Math.max(levels, retries.readQueueNums());
-        topics.createOrUpdate(retries.withQueueNums(queues, queues).withAttributes(attributes));
     }
 
     private Optional<String> created(TopicConfig topic) {

@@ -86,24 +86,12 @@ final class Round {
         return awaitsRepair;
     }
 
-    void takeFrom(PopTopic popped, int queueCount, boolean retriesFirst) {
-        if (!ask.attemptId().isEmpty() && !ask.isByKey()) {
-            repeatLostAnswer(popped);
-        }
-        if (retriesFirst) {
-            takeRetries(popped);
-        }
-        if (ask.queueId() >= 0) {
-            visit(popped.queue(TopicMark.ORIGINAL, ask.queueId()));
-        } else if (queueCount > 0) {
-            int first = room() > 0 ? popped.firstQueue(queueCount, mayBlock) : 0;
-            for (int i = 0; i < queueCount; i++) {
-                visit(popped.queue(TopicMark.ORIGINAL, (first + i) % queueCount));
-            }
-        }
-        if (!retriesFirst) {
-            takeRetries(popped);
-        }
+    Ask ask() {
+        return ask;
+    }
+
+    PoppedRecords records() {
+        return records;
     }
 
     /**
@@ -128,7 +116,7 @@ final class Round {
         }
     }
 
-    void takeFromChannel(PopQueue queue) {
+    void repeatOrVisit(PopQueue queue) {
         if (room() > 0 && !records.has(queue) && queue.isRepeatOf(ask.attemptId())) {
             read(queue);
         } else {
@@ -141,7 +129,10 @@ final class Round {
         return room() > 0;
     }
 
-    private void repeatLostAnswer(PopTopic popped) {
+    void repeatLostAnswer(PopTopic popped) {
+        if (ask.attemptId().isEmpty() || ask.isByKey()) {
+            return;
+        }
         for (PopQueue queue : popped.knownQueues()) {
             if (room() > 0
                     && ask.reads(queue.topic(), queue.queueId())
@@ -151,16 +142,15 @@ final class Round {
         }
     }
 
-    private void takeRetries(PopTopic popped) {
-        List<PopQueue> queues = popped.retryQueues();
+    void visitAll(List<PopQueue> queues) {
         for (int i = 0; i < queues.size(); i++) {
             visit(queues.get(i));
         }
     }
 
     /** Also with a full answer: a new group begins in all queues at once, and the next pop must be woken. */
-    private void visit(PopQueue queue) {
-        if ((ask.isByKey() || queue.isByKey()) && !KeyPops.adapt(queue, ask)) {
+    void visit(PopQueue queue) {
+        if ((ask.isByKey() || queue.isByKey()) && !queue.adapt(ask.order())) {
             return;
         }
         if (ask.isByKey()) {
@@ -189,7 +179,7 @@ final class Round {
         long left = next < 0 ? 0 : Math.max(0, end - next);
         rest += left;
         if (records.messages() > 0 && (left > 0 || hasReturned)) {
-            queue.owner().offer(queue);
+            queue.offer();
         }
     }
 
@@ -197,7 +187,7 @@ final class Round {
         if (queue.next(false) == ConsumerOffsets.NO_OFFSET) {
             start(queue);
         }
-        KeyPops.takeBackAttempt(queue, ask.attemptId());
+        queue.takeBackAttempt(ask.attemptId());
         if (room() > 0) {
             var ahead = new LookAhead(store, ask, queue, this::isLeftOut, this::readOrAwait);
             ahead.run(room(), maxNew);
@@ -211,8 +201,8 @@ final class Round {
         long next = queue.next(false);
         long end = store.maxOffset(queue.topic(), queue.queueId());
         rest += next < 0 ? 0 : Math.max(0, end - next);
-        if (records.messages() > 0 && KeyPops.hasWork(queue, ask, end, end)) {
-            queue.owner().offer(queue);
+        if (records.messages() > 0 && queue.hasWork(ask, end, end)) {
+            queue.offer();
         }
     }
 

@@ -22,7 +22,7 @@ class LeasesTest {
             if (random.nextInt(100) < (step / 500 % 2 == 0 ? 70 : 30)) {
                 next += 1 + random.nextInt(3);
                 long deadline = random.nextLong(1L << 41);
-                leases.add(next, new Grant(step, deadline, false, "", null, null));
+                leases.add(next, new Grant(step, deadline, Order.NONE, ""));
                 model.put(next, deadline);
             } else {
                 Long offset = model.ceilingKey(next - random.nextInt(500));

@@ -126,13 +126,13 @@ class PopPowerCutTest {
 
     private void pop(PopTopic topic) {
         clock.advanceMillis(1);
+        Order order = isOrderly ? Order.QUEUE : Order.NONE;
         var records =
                 new PoppedRecords(
-                        new Leases.Grant(
-                                clock.millis(), clock.millis() + 1000, isOrderly, "", null, null));
-        var ask = new Ask("G", TOPIC, -1, EntryFilter.ALL, isOrderly, "", true);
+                        new Leases.Grant(clock.millis(), clock.millis() + 1000, order, ""));
+        var ask = new Ask("G", TOPIC, -1, EntryFilter.ALL, order, "", true, 0);
         new Round(store, ask, records, 1 + random.nextInt(4), 1 << 20, 1000, true)
-                .takeFrom(topic, 1, true);
+                .visit(topic.queue(TopicMark.ORIGINAL, 0));
         if (records.messages() == 0) {
             return;
         }
