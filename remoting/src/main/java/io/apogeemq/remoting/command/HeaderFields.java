@@ -80,6 +80,11 @@ public final class HeaderFields implements CommandHeader {
         return table.size();
     }
 
+    /** The fields as a bound record. */
+    public <T extends BoundHeader> T as(Class<T> type) {
+        return HeaderBinding.read(type, this);
+    }
+
     /** True if the field is there. */
     public boolean has(String name) {
         return indexOf(name) >= 0;

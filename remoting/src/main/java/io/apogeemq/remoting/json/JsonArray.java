@@ -41,6 +41,11 @@ public final class JsonArray {
         return toList(JsonValue::asString);
     }
 
+    /** The elements as bound records. */
+    public <T extends BoundBody> List<T> toObjects(Class<T> type) {
+        return toList(value -> value.asObject().as(type));
+    }
+
     /** The elements as objects, converted. */
     public <T> List<T> toObjects(Function<JsonObject, T> element) {
         return toList(value -> element.apply(value.asObject()));

@@ -18,7 +18,7 @@ import java.util.function.Function;
  */
 public final class JsonObject {
 
-    private static final JsonObject EMPTY = new JsonObject(new Object[0]);
+    static final JsonObject EMPTY = new JsonObject(new Object[0]);
 
     private final Object[] keysAndValues;
 
@@ -28,6 +28,11 @@ public final class JsonObject {
 
     /** One entry of a map. */
     public record Entry(JsonValue key, JsonValue value) {}
+
+    /** The object as a bound record. */
+    public <T extends BoundBody> T as(Class<T> type) {
+        return BodyReader.readRecord(type, this);
+    }
 
     /** Number of members or entries. */
     public int size() {

@@ -1,5 +1,9 @@
 package io.apogeemq.remoting.json;
 
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -20,6 +24,13 @@ public enum WireEnum {
     REQUEST_MODE("PULL POP"),
     RETRY_POLICY("EXPONENTIAL CUSTOMIZED"),
     TOPIC_FILTER_TYPE("SINGLE_TAG MULTI_TAG");
+
+    /** Marks a component of a {@link BoundBody} that may arrive as an ordinal. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @Target(ElementType.RECORD_COMPONENT)
+    public @interface Of {
+        WireEnum value();
+    }
 
     @SuppressWarnings("ImmutableEnumChecker") // a copy that can't be changed
     private final Map<String, String> byOrdinal;

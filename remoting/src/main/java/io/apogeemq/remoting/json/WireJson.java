@@ -23,6 +23,11 @@ public final class WireJson {
 
     private WireJson() {}
 
+    /** Parses a body that is a bound record. */
+    public static <T extends BoundBody> T read(byte[] utf8, Class<T> type) {
+        return object(utf8).as(type);
+    }
+
     /** Parses a body that is an object. */
     public static JsonObject object(byte[] utf8) {
         return parse(utf8).asObject();

@@ -1,0 +1,15 @@
+package io.apogeemq.remoting.command;
+
+/**
+ * A record whose components are the fields of a header, by the rules of {@link
+ * io.apogeemq.remoting.bind}. {@link HeaderFields#as} reads it.
+ *
+ * <p>A component is a String, an int, a long, a boolean or an optional String.
+ */
+public interface BoundHeader extends CommandHeader {
+
+    @Override
+    default void write(HeaderWriter out) {
+        HeaderBinding.write(this, out);
+    }
+}
