@@ -1,7 +1,8 @@
 package io.apogeemq.common.group;
 
+import io.apogeemq.common.topic.TopicAttributes;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.common.topic.TopicType;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -28,20 +29,18 @@ public final class LiteAttributes {
     public static final String EXCLUSIVE = "Exclusive";
     public static final int USUAL_CLIENT_QUOTA = 2000;
 
-    private static final int MAX_EXPIRATION_MINUTES = 30 * 24 * 60;
-
     private LiteAttributes() {}
 
     public static boolean isLite(TopicConfig topic) {
-        return MESSAGE_TYPE.equals(topic.attributes().get(TopicConfig.ATTRIBUTE_MESSAGE_TYPE));
+        return topic.type() == TopicType.LITE;
     }
 
     /** Empty if its channels stay. */
     public static Optional<Duration> expiration(TopicConfig topic) {
-        int minutes = number(topic.attributes().get(EXPIRATION)).orElse(-1);
-        return minutes > 0 && isLite(topic)
-                ? Optional.of(Duration.ofMinutes(minutes))
-                : Optional.empty();
+        return TopicAttributes.CHANNEL_EXPIRATION
+                .in(topic.attributes())
+                .filter(minutes -> minutes > 0 && isLite(topic))
+                .map(Duration::ofMinutes);
     }
 
     /** The parent whose channels the group reads; empty for other groups. */
@@ -64,51 +63,17 @@ public final class LiteAttributes {
 
     /** The most channels of one client; empty unless the group sets a limit. */
     public static OptionalInt clientQuota(SubscriptionGroupConfig group) {
-        OptionalInt quota = number(group.attributes().get(CLIENT_QUOTA));
-        return quota.orElse(-1) < 0 ? OptionalInt.empty() : quota;
+        long quota = GroupAttributes.CLIENT_QUOTA.in(group.attributes()).orElse(-1L);
+        return quota < 0 ? OptionalInt.empty() : OptionalInt.of((int) quota);
     }
 
     /** What is wrong with the value of one of these attributes; empty also for any other key. */
     public static Optional<String> problem(String key, String value) {
-        return switch (key) {
-            case EXPIRATION ->
-                    unless(
-                            isNumber(value, MAX_EXPIRATION_MINUTES),
-                            value,
-                            "minutes up to " + MAX_EXPIRATION_MINUTES + ", or -1 for never");
-            case BIND_TOPIC ->
-                    unless(TopicName.problem(value).isEmpty(), value, "the name of a topic");
-            case MODEL ->
-                    unless(
-                            value.equals("Shared") || value.equals(EXCLUSIVE),
-                            value,
-                            "Shared or " + EXCLUSIVE);
-            case RESET_AT_EVICTION, RESET_AT_UNSUBSCRIBE ->
-                    unless(
-                            value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false"),
-                            value,
-                            "true or false");
-            case CLIENT_QUOTA, MAX_EVENTS ->
-                    unless(isNumber(value, Integer.MAX_VALUE), value, "a number");
-            default -> Optional.empty();
-        };
-    }
-
-    private static Optional<String> unless(boolean isGood, String value, String expected) {
-        return isGood ? Optional.empty() : Optional.of("is '" + value + "', expected " + expected);
-    }
-
-    private static boolean isNumber(String value, int max) {
-        return number(value).stream().anyMatch(it -> it >= -1 && it <= max);
-    }
-
-    private static OptionalInt number(String valueOrNull) {
-        try {
-            return valueOrNull == null
-                    ? OptionalInt.empty()
-                    : OptionalInt.of(Integer.parseInt(valueOrNull));
-        } catch (NumberFormatException e) {
-            return OptionalInt.empty();
+        if (key.equals(EXPIRATION)) {
+            return TopicAttributes.CHANNEL_EXPIRATION.problem(value);
         }
+        return GroupAttributes.SCHEMA
+                .valueProblem(key, value)
+                .filter(it -> key.startsWith("lite."));
     }
 }

@@ -1,5 +1,6 @@
 package io.apogeemq.common.message;
 
+import io.apogeemq.common.group.GroupAttributes;
 import java.util.OptionalInt;
 
 /**
@@ -35,7 +36,8 @@ public final class Priority {
 
     /** The value of {@link #FACTOR}; empty unless it is a number from 0 to 100. */
     public static OptionalInt factor(String value) {
-        int percent = parse(value);
-        return percent == NONE || percent > 100 ? OptionalInt.empty() : OptionalInt.of(percent);
+        return GroupAttributes.URGENT_SHARE.parse(value).stream()
+                .mapToInt(Long::intValue)
+                .findAny();
     }
 }

@@ -1,10 +1,8 @@
 package io.apogeemq.common.topic;
 
-import io.apogeemq.common.config.ByteSize;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Limits of messages and bytes a second on one broker: for the sends to a topic, or the reads of a
@@ -42,34 +40,16 @@ public record Quota(long messagesPerSecond, long bytesPerSecond) {
     /** The quota of a topic or group. An invalid value, as from an edited file, sets no limit. */
     public static Quota of(Map<String, String> attributes) {
         return new Quota(
-                parse(MESSAGES, attributes.getOrDefault(MESSAGES, "")).orElse(UNLIMITED),
-                parse(BYTES, attributes.getOrDefault(BYTES, "")).orElse(UNLIMITED));
+                TopicAttributes.MESSAGE_QUOTA.in(attributes).orElse(UNLIMITED),
+                TopicAttributes.BYTE_QUOTA.in(attributes).orElse(UNLIMITED));
     }
 
     /** What is wrong with the value of one of its attributes. */
     public static Optional<String> problem(String key, String value) {
-        if (parse(key, value).isPresent()) {
-            return Optional.empty();
-        }
-        String expected =
-                key.equals(BYTES)
-                        ? "a size from 1 to " + ByteSize.format(MAX_BYTES_PER_SECOND)
-                        : "a number from 1 to " + MAX_MESSAGES_PER_SECOND;
-        return Optional.of("is '" + value + "', expected " + expected);
+        return TopicAttributes.SCHEMA.problem(key, value);
     }
 
     public boolean isUnlimited() {
         return equals(NONE);
-    }
-
-    private static OptionalLong parse(String key, String value) {
-        boolean isSize = key.equals(BYTES);
-        if (!isSize && !value.chars().allMatch(Character::isDigit)) {
-            return OptionalLong.empty();
-        }
-        long number = ByteSize.parse(value).orElse(0);
-        return number >= 1 && number <= (isSize ? MAX_BYTES_PER_SECOND : MAX_MESSAGES_PER_SECOND)
-                ? OptionalLong.of(number)
-                : OptionalLong.empty();
     }
 }

@@ -14,20 +14,16 @@ public final class Retention {
             "the attribute reserve.time has no effect on ApogeeMQ: set the attribute retention,"
                     + " such as +retention=2h";
 
-    private static final Duration SHORTEST = Duration.ofSeconds(1);
-    private static final Duration LONGEST = Duration.ofDays(36_500);
-
     private Retention() {}
 
     /** Empty if the topic has the retention of its broker. */
     public static Optional<Duration> of(TopicConfig topic) {
-        String text = topic.attributes().get(ATTRIBUTE);
-        return text == null ? Optional.empty() : parse(text);
+        return TopicAttributes.RETENTION.in(topic.attributes());
     }
 
     /** Empty if the text is no valid value of the attribute. */
     public static Optional<Duration> parse(String text) {
-        return AttributeDuration.parse(text, SHORTEST, LONGEST);
+        return TopicAttributes.RETENTION.parse(text);
     }
 
     /** The value of the attribute for a duration that {@link #parse} has returned. */
@@ -46,12 +42,6 @@ public final class Retention {
 
     /** What is wrong with a value of the attribute. */
     public static Optional<String> problem(String value) {
-        return parse(value).isPresent()
-                ? Optional.empty()
-                : Optional.of(
-                        "is '"
-                                + value
-                                + "', expected a duration from 1s to 36500d, such as 30m, 2h or"
-                                + " 400d; -retention returns to the broker's fileReservedTime");
+        return TopicAttributes.RETENTION.problem(value);
     }
 }

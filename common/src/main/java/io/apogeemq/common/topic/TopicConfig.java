@@ -74,14 +74,21 @@ public record TopicConfig(
         return QueuePermission.isWritable(perm);
     }
 
+    public TopicType type() {
+        return TopicType.in(attributes);
+    }
+
+    public QueueLayout layout() {
+        return isPacked() ? QueueLayout.PACKED : QueueLayout.PLAIN;
+    }
+
     public boolean isPacked() {
         return !attributes.isEmpty()
                 && QUEUE_TYPE_PACKED.equals(attributes.get(ATTRIBUTE_QUEUE_TYPE));
     }
 
     public boolean hasPriorities() {
-        return !attributes.isEmpty()
-                && MESSAGE_TYPE_PRIORITY.equals(attributes.get(ATTRIBUTE_MESSAGE_TYPE));
+        return type() == TopicType.PRIORITY;
     }
 
     public TopicConfig withTopicName(String name) {

@@ -1,36 +1,28 @@
 package io.apogeemq.grpc.message;
 
 import apache.rocketmq.v2.MessageType;
-import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicType;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The kinds of messages that a topic takes, by its attribute {@code message.type}. */
 public final class TopicTypes {
-    private static final List<MessageType> ALL =
-            List.of(
-                    MessageType.NORMAL,
-                    MessageType.FIFO,
-                    MessageType.DELAY,
-                    MessageType.TRANSACTION);
+
+    private static final Map<TopicType, List<MessageType>> ACCEPTED =
+            Stream.of(TopicType.values())
+                    .collect(Collectors.toMap(it -> it, TopicTypes::translated));
 
     private TopicTypes() {}
 
     /** All of them unless the attribute names one. */
     public static List<MessageType> acceptedBy(TopicConfig topic) {
-        String named = topic.attributes().get(TopicConfig.ATTRIBUTE_MESSAGE_TYPE);
-        if (topic.hasPriorities()) { // not among the others: older SDKs fail on a route that names
-            // it
-            return List.of(MessageType.PRIORITY);
-        }
-        if (LiteAttributes.isLite(topic)) {
-            return List.of(MessageType.LITE);
-        }
-        for (MessageType type : ALL) {
-            if (type.name().equalsIgnoreCase(named)) {
-                return List.of(type);
-            }
-        }
-        return ALL;
+        return ACCEPTED.get(topic.type());
+    }
+
+    private static List<MessageType> translated(TopicType type) {
+        return type.accepted().stream().map(it -> MessageType.valueOf(it.name())).toList();
     }
 }
