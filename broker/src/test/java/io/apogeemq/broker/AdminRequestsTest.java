@@ -18,6 +18,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyRequestHeader;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.GetBrokerConsumeStatsRequestHeader;
@@ -69,7 +70,7 @@ class AdminRequestsTest {
     void hasTheRowsThatClusterListPrints() {
         Answer answer = broker.call(RecordedFrames.request("115-admin-broker-runtime"));
 
-        Map<String, String> rows = KvTable.fromJson(answer.body()).table();
+        Map<String, String> rows = WireJson.read(answer.body(), KvTable.class).table();
         for (String row :
                 List.of(
                         "brokerVersionDesc",
@@ -281,9 +282,9 @@ class AdminRequestsTest {
         Answer topics =
                 broker.call(RequestCode.QUERY_TOPICS_BY_CONSUMER, new GroupHeader("offline"));
 
-        assertEquals(List.of("offline"), GroupList.fromJson(groups.body()).groupList());
-        assertEquals(List.of("T"), TopicList.fromJson(topics.body()).topicList());
-        assertEquals(broker.address(), TopicList.fromJson(topics.body()).brokerAddr());
+        assertEquals(List.of("offline"), WireJson.read(groups.body(), GroupList.class).groupList());
+        assertEquals(List.of("T"), WireJson.read(topics.body(), TopicList.class).topicList());
+        assertEquals(broker.address(), WireJson.read(topics.body(), TopicList.class).brokerAddr());
     }
 
     @Test
@@ -294,7 +295,7 @@ class AdminRequestsTest {
                 RequestCode.GET_CONSUME_STATS, new GetConsumeStatsRequestHeader("asked", "T", ""));
 
         Answer groups = broker.call(RequestCode.QUERY_TOPIC_CONSUME_BY_WHO, new TopicHeader("T"));
-        assertFalse(GroupList.fromJson(groups.body()).groupList().contains("asked"));
+        assertFalse(WireJson.read(groups.body(), GroupList.class).groupList().contains("asked"));
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
@@ -387,8 +388,9 @@ public final class BrokerFixture implements AutoCloseable {
 
     /** The runtime state of the broker, by name. */
     public Map<String, String> status() {
-        return KvTable.fromJson(
-                        call(RequestCode.GET_BROKER_RUNTIME_INFO, CommandHeader.EMPTY).body())
+        return WireJson.read(
+                        call(RequestCode.GET_BROKER_RUNTIME_INFO, CommandHeader.EMPTY).body(),
+                        KvTable.class)
                 .table();
     }
 

@@ -14,6 +14,7 @@ import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
@@ -420,7 +421,7 @@ class NamesrvServerTest {
     private List<String> topics(int code, CommandHeader header) {
         Answer answer = namesrv.call(code, header);
         assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
-        return TopicList.fromJson(answer.body()).topicList();
+        return WireJson.read(answer.body(), TopicList.class).topicList();
     }
 
     @Test
@@ -497,7 +498,7 @@ class NamesrvServerTest {
                 new PutKvConfigRequestHeader("ORDER_TOPIC_CONFIG", "a", "b:4"));
         Answer registered = namesrv.register(MASTER, body(1, "a", "b"));
 
-        assertEquals(Map.of("a", "b:4"), KvTable.fromJson(registered.body()).table());
+        assertEquals(Map.of("a", "b:4"), WireJson.read(registered.body(), KvTable.class).table());
         assertEquals("b:4", namesrv.requireRoute("a").orderTopicConf());
         assertEquals("", namesrv.requireRoute("b").orderTopicConf());
     }

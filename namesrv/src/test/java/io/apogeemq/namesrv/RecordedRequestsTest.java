@@ -106,7 +106,9 @@ class RecordedRequestsTest {
                         .requireObject("extFields")
                         .toTexts(),
                 WireJson.object(answer.header()).requireObject("extFields").toTexts());
-        assertEquals(Map.of("AdmTopic2", "brk-a:3"), KvTable.fromJson(bytes(answer)).table());
+        assertEquals(
+                Map.of("AdmTopic2", "brk-a:3"),
+                WireJson.read(bytes(answer), KvTable.class).table());
         replay("091-broker-unregister");
         assertEquals(
                 1, namesrv.requireRoute("GoldenTopicJ5").brokerDatas().get(0).brokerAddrs().size());
@@ -162,7 +164,9 @@ class RecordedRequestsTest {
         ClusterInfo recorded = ClusterInfo.fromJson(bytes(recorded("092-admin-cluster-list")));
         assertEquals(recorded, ClusterInfo.fromJson(bytes(clusters)));
         assertTrue(
-                TopicList.fromJson(bytes(topics)).topicList().contains("RMQ_SYS_TRANS_HALF_TOPIC"));
+                WireJson.read(bytes(topics), TopicList.class)
+                        .topicList()
+                        .contains("RMQ_SYS_TRANS_HALF_TOPIC"));
     }
 
     @Test

@@ -48,7 +48,7 @@ final class AccessExplainer {
     }
 
     void explain(RemotingCommand request, Reply reply) {
-        var header = ExplainAccessRequestHeader.read(request.fields());
+        var header = request.fields().as(ExplainAccessRequestHeader.class);
         Resource resource = Resource.parse(header.resource());
         if (resource.isPrefix()) {
             throw RequestRefused.invalid("name one topic, group or cluster, without *");

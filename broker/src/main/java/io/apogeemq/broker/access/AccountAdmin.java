@@ -40,7 +40,7 @@ final class AccountAdmin {
     }
 
     void update(RemotingCommand request, Reply reply) {
-        var wanted = UpdateAccountRequestHeader.read(request.fields());
+        var wanted = request.fields().as(UpdateAccountRequestHeader.class);
         String name = User.requireValidName(wanted.accessKey());
         reply.rights().note("username", name);
         reply.rights().note("admin", Boolean.toString(wanted.admin()));
@@ -93,7 +93,7 @@ final class AccountAdmin {
     void delete(RemotingCommand request, Reply reply) {
         String name =
                 User.requireValidName(
-                        DeleteAccountRequestHeader.read(request.fields()).accessKey());
+                        request.fields().as(DeleteAccountRequestHeader.class).accessKey());
         reply.rights().note("username", name);
         requireOnlyInFiles(name);
         change(
@@ -111,7 +111,7 @@ final class AccountAdmin {
     }
 
     void updateWhiteAddresses(RemotingCommand request, Reply reply) {
-        var wanted = UpdateWhiteAddressesRequestHeader.read(request.fields());
+        var wanted = request.fields().as(UpdateWhiteAddressesRequestHeader.class);
         AddressSet addresses = AddressSet.parse(wanted.globalWhiteAddrs());
         reply.rights().note("addresses", addresses.toString());
         change(

@@ -86,7 +86,7 @@ final class AclAdmin {
 
     void delete(RemotingCommand request, Reply reply) {
         String name = nameIn(request, reply);
-        var header = AclRequestHeader.read(request.fields());
+        var header = request.fields().as(AclRequestHeader.class);
         Predicate<Rule> isMeant = meantBy(header);
         changes.make(
                 reply,
@@ -131,7 +131,7 @@ final class AclAdmin {
     }
 
     void list(RemotingCommand request, Reply reply) {
-        var filters = ListAclsRequestHeader.read(request.fields());
+        var filters = request.fields().as(ListAclsRequestHeader.class);
         List<AclInfo> acls = new ArrayList<>();
         for (User user : directory.rules().users()) {
             List<Rule> rules =
@@ -153,7 +153,7 @@ final class AclAdmin {
     private static String nameIn(RemotingCommand request, Reply reply) {
         String name =
                 User.requireValidName(
-                        AclInfo.usernameOf(AclRequestHeader.read(request.fields()).subject()));
+                        AclInfo.usernameOf(request.fields().as(AclRequestHeader.class).subject()));
         reply.rights().note("username", name);
         return name;
     }

@@ -170,7 +170,7 @@ final class UserAdmin {
     }
 
     void list(RemotingCommand request, Reply reply) {
-        String filter = ListUsersRequestHeader.read(request.fields()).filter();
+        String filter = request.fields().as(ListUsersRequestHeader.class).filter();
         UserDirectory.View view = directory.view();
         Answers.list(
                 reply,
@@ -217,7 +217,8 @@ final class UserAdmin {
     }
 
     private static String nameIn(RemotingCommand request, Reply reply) {
-        String name = User.requireValidName(UserRequestHeader.read(request.fields()).username());
+        String name =
+                User.requireValidName(request.fields().as(UserRequestHeader.class).username());
         reply.rights().note("username", name);
         return name;
     }

@@ -1,5 +1,7 @@
 package io.apogeemq.broker.archive;
 
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
@@ -60,20 +62,11 @@ public record Chain(
     }
 
     /** A master wrote the objects from this number on, up to those of the next term. */
-    public record Term(long from, String id) implements JsonBody {
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject().member("from", from).member("id", id).endObject();
-        }
-    }
+    public record Term(long from, String id) implements BoundBody {}
 
     /** The numbers of adjacent objects. */
-    record Range(long from, long end) implements JsonBody {
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject().member("from", from).member("end", end).endObject();
-        }
-    }
+    @Wire.InOrder
+    record Range(long from, long end) implements BoundBody {}
 
     /**
      * Which objects there are.
@@ -386,19 +379,13 @@ public record Chain(
                         in.requireLong("end"),
                         in.requireLong("ownLogFrom"),
                         in.requireLong("bytes"),
-                        in.arrayOrEmpty("terms")
-                                .toObjects(
-                                        it ->
-                                                new Term(
-                                                        it.requireLong("from"),
-                                                        it.requireString("id")))),
+                        in.arrayOrEmpty("terms").toObjects(Term.class)),
                 new Offsets(
                         in.arrayOrEmpty("firstOffsets").toList(JsonValue::asLong),
                         in.arrayOrEmpty("nextOffsets").toList(JsonValue::asLong),
                         in.requireLong("lastStoreTimestamp")),
                 Deletions.read(in.objectOrEmpty("deletions"), in.requireLong("lastStoreTimestamp")),
-                in.arrayOrEmpty("forgotten")
-                        .toObjects(it -> new Range(it.requireLong("from"), it.requireLong("end"))),
+                in.arrayOrEmpty("forgotten").toObjects(Range.class),
                 in.arrayOrEmpty("copiedBelow").toList(JsonValue::asLong));
     }
 

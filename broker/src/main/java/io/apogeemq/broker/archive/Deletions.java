@@ -1,5 +1,6 @@
 package io.apogeemq.broker.archive;
 
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
@@ -21,12 +22,7 @@ record Deletions(long newestStoreTimestamp, List<Wait> waits) implements JsonBod
     static final int STEPS = 24;
 
     /** The objects below a number have waited at least this long. */
-    record Wait(long below, long millis) implements JsonBody {
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject().member("below", below).member("millis", millis).endObject();
-        }
-    }
+    record Wait(long below, long millis) implements BoundBody {}
 
     Deletions {
         waits = List.copyOf(waits);
@@ -99,9 +95,7 @@ record Deletions(long newestStoreTimestamp, List<Wait> waits) implements JsonBod
     static Deletions read(JsonObject in, long lastStoreTimestamp) {
         return new Deletions(
                 in.longOr("newestStoreTimestamp", lastStoreTimestamp),
-                in.arrayOrEmpty("waits")
-                        .toObjects(
-                                it -> new Wait(it.requireLong("below"), it.requireLong("millis"))));
+                in.arrayOrEmpty("waits").toObjects(Wait.class));
     }
 
     @Override

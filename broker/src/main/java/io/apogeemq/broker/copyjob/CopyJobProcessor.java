@@ -64,7 +64,7 @@ final class CopyJobProcessor implements RequestProcessor {
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
-        var header = CopyJobRequestHeader.read(request.fields());
+        var header = request.fields().as(CopyJobRequestHeader.class);
         String name = header.name();
         switch (header.action()) {
             case STATUS -> {
@@ -79,7 +79,7 @@ final class CopyJobProcessor implements RequestProcessor {
             case CHECK -> {
                 check(
                         CopyOrder.fromJson(request.bodyBytes()),
-                        CopySizeHeader.read(request.fields()));
+                        request.fields().as(CopySizeHeader.class));
                 reply.succeed(CommandHeader.EMPTY);
                 return;
             }
@@ -139,11 +139,11 @@ final class CopyJobProcessor implements RequestProcessor {
 
     private static boolean isQuestion(RemotingCommand request) {
         return List.of(STATUS, SIZE, CHECK)
-                .contains(CopyJobRequestHeader.read(request.fields()).action());
+                .contains(request.fields().as(CopyJobRequestHeader.class).action());
     }
 
     private static void requireTopics(RemotingCommand request, Rights rights) {
-        if (CopyJobRequestHeader.read(request.fields()).action().equals(START)) {
+        if (request.fields().as(CopyJobRequestHeader.class).action().equals(START)) {
             CopyOrder order = CopyOrder.fromJson(request.bodyBytes());
             rights.requireTopic(order.sourceTopic(), Rights.SUB);
             rights.requireTopic(order.targetTopic(), Rights.PUB);

@@ -46,7 +46,7 @@ final class SourceProcessor {
     }
 
     void read(RemotingCommand request, Reply reply) {
-        var wanted = ReadForCopyRequestHeader.read(request.fields());
+        var wanted = request.fields().as(ReadForCopyRequestHeader.class);
         rules.checkSource(wanted.brokerName(), wanted.topic());
         CopyRules.checkPosition(wanted.queueId(), wanted.queueOffset());
         SourceBatch batch =

@@ -73,7 +73,7 @@ public final class DeliveryProgress implements TimedWork, AutoCloseable {
     /** The file, in which a slave keeps the progress of its master. */
     public static JsonTable<DelayOffsetTable> file(DurableFiles files, Path configDir) {
         return new JsonTable<>(
-                files, configDir.resolve("delayOffset.json"), DelayOffsetTable::read);
+                files, configDir.resolve("delayOffset.json"), it -> it.as(DelayOffsetTable.class));
     }
 
     /** Without a readable file, nothing counts as delivered. */

@@ -53,7 +53,7 @@ public final class RecallProcessor implements RequestProcessor {
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
-        RecallMessageRequestHeader asked = RecallMessageRequestHeader.read(request.fields());
+        RecallMessageRequestHeader asked = request.fields().as(RecallMessageRequestHeader.class);
         RecallHandle message =
                 RecallHandle.parse(asked.recallHandle())
                         .orElseThrow(() -> refused("recallHandle is no handle of a message"));

@@ -86,10 +86,10 @@ final class Membership {
 
     private StoreHistoryHeader history(long id) throws IOException {
         try {
-            return StoreHistoryHeader.read(
-                    controller
-                            .call(RequestCode.GET_STORE_HISTORY, registration(id, 0), NO_BODY)
-                            .fields());
+            return controller
+                    .call(RequestCode.GET_STORE_HISTORY, registration(id, 0), NO_BODY)
+                    .fields()
+                    .as(StoreHistoryHeader.class);
         } catch (ControllerClient.Refused e) {
             if (!e.isUnsupported()) {
                 throw e;
@@ -185,7 +185,7 @@ final class Membership {
         var group = new BrokerNameHeader(identity.clusterName(), identity.brokerName());
         Response response =
                 controller.call(RequestCode.CONTROLLER_GET_NEXT_BROKER_ID, group, NO_BODY);
-        long next = NextBrokerIdResponseHeader.read(response.fields()).nextBrokerId();
+        long next = response.fields().as(NextBrokerIdResponseHeader.class).nextBrokerId();
         IdentityFile.Application application = new IdentityFile.Application(next, checkCode());
         file.apply(application);
         apply(application);

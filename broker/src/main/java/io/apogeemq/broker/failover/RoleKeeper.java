@@ -9,6 +9,7 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.AlterSyncStateSetRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
@@ -92,7 +93,9 @@ public final class RoleKeeper implements AutoCloseable {
             return header.master().masterBrokerId() == MasterHeader.NO_VALUE
                             || response.body().length == 0
                     ? Optional.empty()
-                    : Optional.of(new Decision(header, SyncStateSet.fromJson(response.body())));
+                    : Optional.of(
+                            new Decision(
+                                    header, WireJson.read(response.body(), SyncStateSet.class)));
         }
 
         MasterHeader master() {
@@ -380,7 +383,7 @@ public final class RoleKeeper implements AutoCloseable {
                         new AlterSyncStateSetRequestHeader(identity.brokerName(), id, leadingEpoch),
                         new SyncStateSet(List.copyOf(members), present.syncStateSetEpoch())
                                 .toJson());
-        return SyncStateSet.fromJson(granted.body());
+        return WireJson.read(granted.body(), SyncStateSet.class);
     }
 
     private Set<Long> others(SyncStateSet members) {

@@ -56,7 +56,7 @@ final class PauseProcessor implements RequestProcessor {
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
-        var header = UpdateGroupForbiddenRequestHeader.read(request.fields());
+        var header = request.fields().as(UpdateGroupForbiddenRequestHeader.class);
         String group = header.group();
         String topic = header.topic();
         if (header.readable().isEmpty()) {

@@ -16,6 +16,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyRequestHeader;
 import io.apogeemq.remoting.protocol.admin.ConsumerStatus;
 import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
@@ -62,7 +63,7 @@ final class ClientRelay {
 
     /** Handles GET_CONSUMER_RUNNING_INFO (307). */
     void runningInfo(RemotingCommand request, Reply reply) {
-        var header = GetConsumerRunningInfoRequestHeader.read(request.fields());
+        var header = request.fields().as(GetConsumerRunningInfoRequestHeader.class);
         relay(
                 member(header.consumerGroup(), header.clientId()),
                 RemotingCommand.request(RequestCode.GET_CONSUMER_RUNNING_INFO, header),
@@ -73,7 +74,7 @@ final class ClientRelay {
      * Handles CONSUME_MESSAGE_DIRECTLY (309): sends the stored message to the client to consume.
      */
     void consumeDirectly(RemotingCommand request, Reply reply) {
-        var asked = ConsumeMessageDirectlyRequestHeader.read(request.fields());
+        var asked = request.fields().as(ConsumeMessageDirectlyRequestHeader.class);
         ConsumerMember member = member(asked.consumerGroup(), asked.clientId());
         SubscriptionGroupConfig group = groups.findOrNull(asked.consumerGroup());
         var header =
@@ -99,7 +100,7 @@ final class ClientRelay {
      * offsets. Members that don't answer are named in the remark; it fails if none does.
      */
     void offsetsOfMembers(RemotingCommand request, Reply reply) {
-        var asked = GetConsumerStatusRequestHeader.read(request.fields());
+        var asked = request.fields().as(GetConsumerStatusRequestHeader.class);
         List<ConsumerMember> members =
                 asked.clientId().isEmpty()
                         ? List.copyOf(consumers.find(asked.group()).members())
@@ -137,7 +138,8 @@ final class ClientRelay {
                             if (!answer.isSuccess()) {
                                 throw new RequestRefused(answer.code(), answer.remark());
                             }
-                            return ConsumerStatus.fromJson(answer.body()).messageQueueTable();
+                            return WireJson.read(answer.body(), ConsumerStatus.class)
+                                    .messageQueueTable();
                         });
     }
 

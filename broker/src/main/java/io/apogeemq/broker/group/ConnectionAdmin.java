@@ -35,7 +35,7 @@ final class ConnectionAdmin {
 
     /** Handles GET_CONSUMER_CONNECTION_LIST (203). */
     void consumers(RemotingCommand request, Reply reply) {
-        String name = ConsumerGroupHeader.read(request.fields()).consumerGroup();
+        String name = request.fields().as(ConsumerGroupHeader.class).consumerGroup();
         ConsumerGroup group = consumers.find(name);
         if (!group.hasMembers()) {
             reply.fail(
@@ -63,7 +63,8 @@ final class ConnectionAdmin {
 
     /** Handles GET_PRODUCER_CONNECTION_LIST (204). */
     void producers(RemotingCommand request, Reply reply) {
-        String name = GetProducerConnectionListRequestHeader.read(request.fields()).producerGroup();
+        String name =
+                request.fields().as(GetProducerConnectionListRequestHeader.class).producerGroup();
         Collection<ProducerMember> group = producers.members(name);
         if (group.isEmpty()) {
             reply.fail(ResponseCode.SYSTEM_ERROR, "the producer group[" + name + "] not exist");

@@ -8,6 +8,7 @@ import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupResponseBody;
 import io.apogeemq.remoting.protocol.heartbeat.CheckClientConfigBody;
@@ -27,7 +28,7 @@ public final class ConsumerListProcessor {
                     "Sub on the topic",
                     (request, rights) -> {
                         rights.requireTopic(
-                                CheckClientConfigBody.fromJson(request.bodyBytes())
+                                WireJson.read(request.bodyBytes(), CheckClientConfigBody.class)
                                         .subscriptionData()
                                         .topic(),
                                 Rights.SUB);
@@ -43,7 +44,7 @@ public final class ConsumerListProcessor {
 
     /** Handles GET_CONSUMER_LIST_BY_GROUP. Clients keep their queues if the list is empty. */
     public void list(RemotingCommand request, Reply reply) {
-        String group = ConsumerGroupHeader.read(request.fields()).consumerGroup();
+        String group = request.fields().as(ConsumerGroupHeader.class).consumerGroup();
         List<String> clientIds = consumers.find(group).clientIds();
         if (clientIds.isEmpty()) {
             reply.fail(ResponseCode.SYSTEM_ERROR, "no consumer for this group, " + group);
@@ -56,7 +57,7 @@ public final class ConsumerListProcessor {
     /** Handles CHECK_CLIENT_CONFIG. */
     public void checkConfig(RemotingCommand request, Reply reply) {
         SubscriptionData wanted =
-                CheckClientConfigBody.fromJson(request.bodyBytes()).subscriptionData();
+                WireJson.read(request.bodyBytes(), CheckClientConfigBody.class).subscriptionData();
         filters.filter(wanted.expressionType(), wanted.subString()); // refuses invalid ones
         reply.succeed();
     }

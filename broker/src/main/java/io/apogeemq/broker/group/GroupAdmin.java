@@ -222,7 +222,7 @@ final class GroupAdmin {
 
     /** Handles GET_SUBSCRIPTIONGROUP_CONFIG (352). */
     void show(RemotingCommand request, Reply reply) {
-        String name = GroupHeader.read(request.fields()).group();
+        String name = request.fields().as(GroupHeader.class).group();
         SubscriptionGroupConfig group = groups.findOrNull(name);
         if (group == null) {
             reply.fail(
@@ -235,7 +235,7 @@ final class GroupAdmin {
 
     /** Handles GET_ALL_SUBSCRIPTIONGROUP_CONFIG (201), optionally paged. */
     void showAll(RemotingCommand request, Reply reply) {
-        var header = GetAllSubscriptionGroupRequestHeader.read(request.fields());
+        var header = request.fields().as(GetAllSubscriptionGroupRequestHeader.class);
         SubscriptionGroupTable table = groups.table();
         int total = table.groups().size();
         SubscriptionGroupTable page =
@@ -260,7 +260,7 @@ final class GroupAdmin {
 
     /** Handles DELETE_SUBSCRIPTIONGROUP (207); succeeds if there is no such group. */
     void delete(RemotingCommand request, Reply reply) {
-        var header = DeleteSubscriptionGroupRequestHeader.read(request.fields());
+        var header = request.fields().as(DeleteSubscriptionGroupRequestHeader.class);
         confirmations.requireReplicas();
         String group = header.groupName();
         if (groups.remove(group, holdings.deletingGroup(group, header.cleanOffset()))) {

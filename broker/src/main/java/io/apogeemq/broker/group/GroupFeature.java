@@ -37,6 +37,7 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.transport.Connection;
@@ -50,7 +51,9 @@ public final class GroupFeature {
             Permission.using(
                     "Sub on the group, and Sub on the topic",
                     (request, rights) -> {
-                        var asked = QueryAssignmentRequestBody.fromJson(request.bodyBytes());
+                        var asked =
+                                WireJson.read(
+                                        request.bodyBytes(), QueryAssignmentRequestBody.class);
                         rights.requireConsuming(asked.consumerGroup(), asked.topic());
                     });
 

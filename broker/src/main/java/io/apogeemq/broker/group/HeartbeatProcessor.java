@@ -13,6 +13,7 @@ import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
 import io.apogeemq.remoting.protocol.heartbeat.HeartbeatResponseHeader;
@@ -48,7 +49,8 @@ public final class HeartbeatProcessor {
                     "any user; for a consumer, Sub on the group",
                     (request, rights) -> {
                         String group =
-                                UnregisterClientRequestHeader.read(request.fields())
+                                request.fields()
+                                        .as(UnregisterClientRequestHeader.class)
                                         .consumerGroup();
                         if (!group.isEmpty()) {
                             rights.requireGroup(group, Rights.SUB);
@@ -90,7 +92,7 @@ public final class HeartbeatProcessor {
 
     /** Handles HEART_BEAT. */
     public void heartbeat(RemotingCommand request, Reply reply) {
-        HeartbeatData data = HeartbeatData.fromJson(request.bodyBytes());
+        HeartbeatData data = WireJson.read(request.bodyBytes(), HeartbeatData.class);
         requireBounded(data);
         ClientIdentity client =
                 new ClientIdentity(
@@ -220,7 +222,7 @@ public final class HeartbeatProcessor {
 
     /** Handles UNREGISTER_CLIENT. */
     public void unregister(RemotingCommand request, Reply reply) {
-        var header = UnregisterClientRequestHeader.read(request.fields());
+        var header = request.fields().as(UnregisterClientRequestHeader.class);
         if (!header.producerGroup().isEmpty()) {
             producers.leave(header.producerGroup(), header.clientId(), reply.connection());
         }

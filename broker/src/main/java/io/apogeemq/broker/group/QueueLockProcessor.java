@@ -10,6 +10,7 @@ import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
 import io.apogeemq.remoting.server.Reply;
@@ -27,7 +28,7 @@ public final class QueueLockProcessor {
             Permission.using(
                     "Sub on the group, and Sub on each topic",
                     (request, rights) -> {
-                        var asked = LockBatchRequestBody.fromJson(request.bodyBytes());
+                        var asked = WireJson.read(request.bodyBytes(), LockBatchRequestBody.class);
                         rights.requireGroup(asked.consumerGroup(), Rights.SUB);
                         asked.mqSet()
                                 .forEach(queue -> rights.requireTopic(queue.topic(), Rights.SUB));
@@ -76,7 +77,7 @@ public final class QueueLockProcessor {
 
     /** The request with the queues of this broker only. Its names are kept, so they are bounded. */
     private LockBatchRequestBody read(RemotingCommand request) {
-        LockBatchRequestBody all = LockBatchRequestBody.fromJson(request.bodyBytes());
+        LockBatchRequestBody all = WireJson.read(request.bodyBytes(), LockBatchRequestBody.class);
         if (all.consumerGroup().length() + all.clientId().length() > MAX_NAME_CHARS) {
             throw RequestRefused.invalid(
                     "group and client id of a queue lock may have "

@@ -11,6 +11,7 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody.Assignment;
@@ -50,7 +51,8 @@ public final class ServerRebalance {
 
     /** Handles the request. */
     public void assign(RemotingCommand request, Reply reply) {
-        QueryAssignmentRequestBody asked = QueryAssignmentRequestBody.fromJson(request.bodyBytes());
+        QueryAssignmentRequestBody asked =
+                WireJson.read(request.bodyBytes(), QueryAssignmentRequestBody.class);
         QueueAllocation allocation =
                 QueueAllocation.named(asked.strategyName())
                         .orElseThrow(

@@ -67,7 +67,7 @@ final class GroupSummaryRequests {
 
     /** Handles the request. */
     void list(RemotingCommand request, Reply reply) {
-        reply.succeedWith(page(GetLagRequestHeader.read(request.fields()).afterGroup()));
+        reply.succeedWith(page(request.fields().as(GetLagRequestHeader.class).afterGroup()));
     }
 
     private GroupSummaries page(String afterGroup) {

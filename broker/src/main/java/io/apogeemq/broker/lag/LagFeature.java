@@ -102,7 +102,7 @@ public final class LagFeature {
         return Permission.using(
                 "with a group, as GET_CONSUME_STATS; else Sub or Get on the topic; without both, as LIST_GROUP_SUMMARIES",
                 (request, rights) -> {
-                    var asked = GetLagRequestHeader.read(request.fields());
+                    var asked = request.fields().as(GetLagRequestHeader.class);
                     if (!asked.group().isEmpty()) {
                         offsets.requireProgress(rights, asked.group(), List.of(asked.topic()));
                     } else if (!asked.topic().isEmpty()) {

@@ -64,7 +64,7 @@ final class LagRequests {
 
     /** Handles GET_LAG. */
     void lag(RemotingCommand request, Reply reply) {
-        reply.succeedWith(page(GetLagRequestHeader.read(request.fields())));
+        reply.succeedWith(page(request.fields().as(GetLagRequestHeader.class)));
     }
 
     private LagReport page(GetLagRequestHeader asked) {
@@ -123,7 +123,7 @@ final class LagRequests {
 
     /** Handles GET_CONSUME_STATS. */
     void consumeStats(RemotingCommand request, Reply reply) {
-        var header = GetConsumeStatsRequestHeader.read(request.fields());
+        var header = request.fields().as(GetConsumeStatsRequestHeader.class);
         String group = header.consumerGroup();
         SortedMap<MessageQueue, QueueProgress> table = new TreeMap<>();
         double consumeTps = 0;
@@ -148,7 +148,8 @@ final class LagRequests {
 
     /** Handles GET_BROKER_CONSUME_STATS: all groups with offsets. */
     void consumeStatsOfAll(RemotingCommand request, Reply reply) {
-        boolean onlyOrdered = GetBrokerConsumeStatsRequestHeader.read(request.fields()).ordered();
+        boolean onlyOrdered =
+                request.fields().as(GetBrokerConsumeStatsRequestHeader.class).ordered();
         Map<String, List<ConsumeStats>> byGroup = new TreeMap<>();
         List<Lag> sums = new ArrayList<>();
         long answerBytes = 0;

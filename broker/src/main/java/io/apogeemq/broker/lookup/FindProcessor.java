@@ -70,7 +70,7 @@ final class FindProcessor {
     }
 
     void find(RemotingCommand request, Reply reply) {
-        var asked = QueryMessageRequestHeader.read(request.fields());
+        var asked = request.fields().as(QueryMessageRequestHeader.class);
         if (asked.maxNum() < 1) {
             throw new RequestRefused(
                     ResponseCode.INVALID_PARAMETER,

@@ -47,7 +47,7 @@ final class MessageStates {
     }
 
     void tell(RemotingCommand request, Reply reply) {
-        long offset = ViewMessageRequestHeader.read(request.fields()).offset();
+        long offset = request.fields().as(ViewMessageRequestHeader.class).offset();
         journal.catchUpFor(reply.rights());
         byte[] record =
                 ViewMessageProcessor.forClients(store, offset, reply.rights())

@@ -50,7 +50,7 @@ public final class StatusFeature {
 
     /** One named statistic of the last minute, hour and day. */
     private static void view(Core core, RemotingCommand request, Reply reply) {
-        var header = ViewBrokerStatsDataRequestHeader.read(request.fields());
+        var header = request.fields().as(ViewBrokerStatsDataRequestHeader.class);
         Optional<BrokerStatsData> data =
                 core.stats()
                         .counters()

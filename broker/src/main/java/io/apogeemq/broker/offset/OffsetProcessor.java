@@ -68,7 +68,7 @@ public final class OffsetProcessor {
 
     /** Handles QUERY_CONSUMER_OFFSET. */
     public void query(RemotingCommand request, Reply reply) {
-        var header = QueryConsumerOffsetRequestHeader.read(request.fields());
+        var header = request.fields().as(QueryConsumerOffsetRequestHeader.class);
         long committed =
                 offsets.query(
                         header.consumerGroup(),
@@ -219,7 +219,7 @@ public final class OffsetProcessor {
 
     /** Handles GET_MAX_OFFSET; an unknown queue ends at 0. */
     public void max(RemotingCommand request, Reply reply) {
-        var header = GetMaxOffsetRequestHeader.read(request.fields());
+        var header = request.fields().as(GetMaxOffsetRequestHeader.class);
         long end =
                 header.committed()
                         ? store.maxOffset(header.topic(), header.queueId())
@@ -230,7 +230,7 @@ public final class OffsetProcessor {
 
     /** Handles GET_MIN_OFFSET; an unknown queue begins at 0. */
     public void min(RemotingCommand request, Reply reply) {
-        var header = QueueHeader.read(request.fields());
+        var header = request.fields().as(QueueHeader.class);
         answer(reply, store.minOffset(header.topic(), header.queueId()));
     }
 
@@ -253,7 +253,7 @@ public final class OffsetProcessor {
 
     /** Handles GET_EARLIEST_MSG_STORETIME. */
     public void earliest(RemotingCommand request, Reply reply) {
-        var header = QueueHeader.read(request.fields());
+        var header = request.fields().as(QueueHeader.class);
         long first = store.minOffset(header.topic(), header.queueId());
         reply.succeed(
                 new GetEarliestMsgStoretimeResponseHeader(

@@ -35,7 +35,7 @@ final class ProgressAdmin {
 
     /** Handles QUERY_TOPIC_CONSUME_BY_WHO (300): connected groups, and those with offsets. */
     void groupsOfTopic(RemotingCommand request, Reply reply) {
-        String topic = TopicHeader.read(request.fields()).topic();
+        String topic = request.fields().as(TopicHeader.class).topic();
         SortedSet<String> groups = consumers.groupsSubscribedTo(topic);
         groups.addAll(offsets.groupsOf(topic));
         reply.succeedWith(new GroupList(List.copyOf(groups)));
@@ -43,7 +43,7 @@ final class ProgressAdmin {
 
     /** Handles QUERY_TOPICS_BY_CONSUMER (343). */
     void topicsOfGroup(RemotingCommand request, Reply reply) {
-        String group = GroupHeader.read(request.fields()).group();
+        String group = request.fields().as(GroupHeader.class).group();
         SortedSet<String> found = offsets.topicsOf(group);
         found.addAll(consumers.find(group).subscriptions().keySet());
         reply.succeedWith(new TopicList(List.copyOf(found), identity.address()));
@@ -51,7 +51,7 @@ final class ProgressAdmin {
 
     /** Handles QUERY_SUBSCRIPTION_BY_CONSUMER (345). */
     void subscription(RemotingCommand request, Reply reply) {
-        var header = GroupTopicHeader.read(request.fields());
+        var header = request.fields().as(GroupTopicHeader.class);
         reply.succeedWith(
                 new SubscriptionOfGroup(
                         header.group(),

@@ -50,7 +50,7 @@ final class QueueAdmin {
 
     /** Handles QUERY_CONSUME_TIME_SPAN (303). */
     void timeSpans(RemotingCommand request, Reply reply) {
-        var header = GroupTopicHeader.read(request.fields());
+        var header = request.fields().as(GroupTopicHeader.class);
         Optional<TopicConfig> topic = topics.find(header.topic());
         if (topic.isEmpty()) {
             reply.fail(ResponseCode.TOPIC_NOT_EXIST, "topic[" + header.topic() + "] not exist");

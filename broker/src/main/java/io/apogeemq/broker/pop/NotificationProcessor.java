@@ -28,7 +28,7 @@ final class NotificationProcessor {
     }
 
     void pollingInfo(RemotingCommand request, Reply reply) {
-        var header = PollingInfoRequestHeader.read(request.fields());
+        var header = request.fields().as(PollingInfoRequestHeader.class);
         Ask ask = Ask.of(header.consumerGroup(), header.topic(), header.queueId());
         parts.gate().admit(ask, reply);
         PopTopic popped = parts.popped().findOrNull(ask.group(), ask.topic());

@@ -191,7 +191,7 @@ final class NamesrvLink {
         if (response.code() != ResponseCode.SUCCESS) {
             return false;
         }
-        var answer = QueryDataVersionResponseHeader.read(response.fields());
+        var answer = response.fields().as(QueryDataVersionResponseHeader.class);
         return answer.topicsCompared() && !answer.changed();
     }
 

@@ -72,7 +72,7 @@ public final class LogLender implements AutoCloseable {
     }
 
     void readLog(RemotingCommand request, Reply reply) {
-        var header = ReadLogRequestHeader.read(request.fields());
+        var header = request.fields().as(ReadLogRequestHeader.class);
         GroupMembers.requireSameName(identity, header.clusterName(), header.brokerName());
         if (header.from() < 0 || header.maxBytes() <= 0) {
             throw RequestRefused.invalid(

@@ -74,7 +74,9 @@ final class MemberCopy implements LogCopy {
         }
         return new Part(
                 ByteBuffer.wrap(response.body()),
-                ReadLogResponseHeader.read(response.fields()).sameBelow(ownHistory.apply(from)));
+                response.fields()
+                        .as(ReadLogResponseHeader.class)
+                        .sameBelow(ownHistory.apply(from)));
     }
 
     /** A member that is starting answers on another port: {@link LogLender}. */

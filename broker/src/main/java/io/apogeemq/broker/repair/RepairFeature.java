@@ -65,7 +65,7 @@ public final class RepairFeature {
      */
     public RequestProcessor repairingFirst(RequestProcessor attach) {
         return (request, reply) -> {
-            var header = AttachReplicaRequestHeader.read(request.fields());
+            var header = request.fields().as(AttachReplicaRequestHeader.class);
             GroupMembers.requireSameName(identity, header.clusterName(), header.brokerName());
             boolean isStandby = request.code() == RequestCode.ATTACH_STANDBY;
             // A master that fetches the end of its log can't wait: it would have to answer the

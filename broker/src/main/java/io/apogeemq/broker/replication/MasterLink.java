@@ -142,7 +142,8 @@ final class MasterLink implements AutoCloseable {
                     "broker '" + master.address() + "' refuses this one: " + response.remark());
         }
         masterEpochs = response.body();
-        AttachReplicaResponseHeader answer = AttachReplicaResponseHeader.read(response.fields());
+        AttachReplicaResponseHeader answer =
+                response.fields().as(AttachReplicaResponseHeader.class);
         isSynchronous = answer.isSynchronous() || epochs.isPresent();
         masterStart = answer.logStart();
         takesProof = answer.takesProof();

@@ -10,6 +10,7 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.backup.BackupTables;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
@@ -96,7 +97,7 @@ public final class MasterTables {
 
     /** Handles COPY_TABLES. */
     public void copy(RemotingCommand request, Reply reply) {
-        TableVersions known = TableVersions.fromJson(request.bodyBytes());
+        TableVersions known = WireJson.read(request.bodyBytes(), TableVersions.class);
         answer(reply, changedSince(known, false));
     }
 

@@ -5,6 +5,7 @@ import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
@@ -92,7 +93,9 @@ final class PeerMaster implements LogComparison.Master {
 
         static LogRange of(BrokerCalls calls, String address) throws IOException {
             Map<String, String> state =
-                    KvTable.fromJson(calls.body(address, RequestCode.GET_BROKER_RUNTIME_INFO))
+                    WireJson.read(
+                                    calls.body(address, RequestCode.GET_BROKER_RUNTIME_INFO),
+                                    KvTable.class)
                             .table();
             return new LogRange(
                     offset(state, "commitLogMinOffset"), offset(state, "commitLogMaxOffset"));

@@ -5,6 +5,7 @@ import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
@@ -44,7 +45,9 @@ final class PeerTables {
                 ConsumerOffsetTable.fromJson(
                         calls.body(master, RequestCode.GET_ALL_CONSUMER_OFFSET));
         DelayOffsetTable delays =
-                DelayOffsetTable.fromJson(calls.body(master, RequestCode.GET_ALL_DELAY_OFFSET));
+                WireJson.read(
+                        calls.body(master, RequestCode.GET_ALL_DELAY_OFFSET),
+                        DelayOffsetTable.class);
         Map<String, SortedMap<Integer, Long>> nextOffsets =
                 known.isFirst() ? nextOffsets(master, topics) : Map.of();
         // The log end is read last: whatever the tables count lies below it.

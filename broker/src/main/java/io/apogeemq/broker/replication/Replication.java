@@ -219,7 +219,7 @@ public final class Replication implements AutoCloseable {
      * one is, and asks again.
      */
     public void attach(RemotingCommand request, Reply reply) {
-        AttachReplicaRequestHeader header = AttachReplicaRequestHeader.read(request.fields());
+        AttachReplicaRequestHeader header = request.fields().as(AttachReplicaRequestHeader.class);
         boolean isStandby = request.code() == RequestCode.ATTACH_STANDBY;
         GroupMembers.requireSameName(identity, header.clusterName(), header.brokerName());
         if (isStandby) {

@@ -16,6 +16,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
@@ -197,7 +198,7 @@ public final class TableCopies implements AutoCloseable {
         hasMasterJournal = state.isPresent();
         return hasMasterJournal
                 ? new Fetched(
-                        ReplicaTables.read(state.get().requireObject("progress")),
+                        state.get().requireObject("progress").as(ReplicaTables.class),
                         Optional.empty(),
                         state.filter(it -> isFirst).map(it -> it.requireObject("tables")))
                 : poll(link);
@@ -236,7 +237,9 @@ public final class TableCopies implements AutoCloseable {
         }
         dueNanos += response.body().length * NANOS_PER_BYTE;
         return new Fetched(
-                ReplicaTables.fromJson(response.body()), Optional.empty(), Optional.empty());
+                WireJson.read(response.body(), ReplicaTables.class),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Over another link other records may come for the same offsets. */

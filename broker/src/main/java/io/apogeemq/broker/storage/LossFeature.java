@@ -43,7 +43,7 @@ public final class LossFeature {
     private void acknowledge(RemotingCommand request, Reply reply) {
         try {
             for (Loss loss :
-                    losses.acknowledge(AcknowledgeLossHeader.read(request.fields()).upTo())) {
+                    losses.acknowledge(request.fields().as(AcknowledgeLossHeader.class).upTo())) {
                 log.info(
                         "a loss is acknowledged number={} messages={} peer={}",
                         loss.number(),

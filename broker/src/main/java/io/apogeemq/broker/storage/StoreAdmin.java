@@ -28,7 +28,8 @@ final class StoreAdmin {
                     .except(
                             "to start or stop",
                             request ->
-                                    !VerifyStoreRequestHeader.read(request.fields())
+                                    !request.fields()
+                                            .as(VerifyStoreRequestHeader.class)
                                             .action()
                                             .equals(VerifyStoreRequestHeader.STATUS),
                             Permission.cluster(UPDATE));
@@ -43,7 +44,7 @@ final class StoreAdmin {
 
     /** Handles the request. */
     void verify(RemotingCommand request, Reply reply) {
-        var header = VerifyStoreRequestHeader.read(request.fields());
+        var header = request.fields().as(VerifyStoreRequestHeader.class);
         switch (header.action()) {
             case VerifyStoreRequestHeader.START -> start(header.bytesPerSecond(), reply);
             case VerifyStoreRequestHeader.STATUS ->

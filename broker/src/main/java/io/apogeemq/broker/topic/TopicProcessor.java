@@ -99,7 +99,7 @@ public final class TopicProcessor {
 
     /** Handles UPDATE_AND_CREATE_TOPIC. */
     public void createOrUpdate(RemotingCommand request, Reply reply) {
-        CreateTopicRequestHeader header = CreateTopicRequestHeader.read(request.fields());
+        CreateTopicRequestHeader header = request.fields().as(CreateTopicRequestHeader.class);
         TopicConfig wanted =
                 new TopicConfig(
                         header.topic(),
@@ -242,7 +242,7 @@ public final class TopicProcessor {
     /**
      * Handles DELETE_TOPIC_IN_BROKER. */
     public void delete(RemotingCommand request, Reply reply) {
-        String topic = TopicHeader.read(request.fields()).topic();
+        String topic = request.fields().as(TopicHeader.class).topic();
         if (store.lightQueues().find(topic).isPresent()) {
             deleteLightQueue(topic, reply);
             return;
@@ -289,7 +289,7 @@ public final class TopicProcessor {
     /** Handles GET_TOPIC_CONFIG. */
     public void config(RemotingCommand request, Reply reply) {
         TopicConfig topic =
-                requireTopic(GetTopicConfigRequestHeader.read(request.fields()).topic());
+                requireTopic(request.fields().as(GetTopicConfigRequestHeader.class).topic());
         reply.succeed(CommandHeader.EMPTY, TopicConfigJson.toJson(topic));
     }
 
@@ -306,7 +306,7 @@ public final class TopicProcessor {
 
     /** Handles GET_TOPIC_STATS_INFO. */
     public void stats(RemotingCommand request, Reply reply) {
-        String name = TopicHeader.read(request.fields()).topic();
+        String name = request.fields().as(TopicHeader.class).topic();
         TopicConfig topic = light.find(name).orElseGet(() -> requireTopic(name));
         SortedMap<MessageQueue, TopicOffset> offsets = new TreeMap<>();
         int queues = Math.max(topic.readQueueNums(), topic.writeQueueNums());

@@ -32,7 +32,7 @@ final class TopicSummaryRequests {
 
     /** Handles the request. */
     void list(RemotingCommand request, Reply reply) {
-        reply.succeedWith(page(GetLagRequestHeader.read(request.fields()).afterTopic()));
+        reply.succeedWith(page(request.fields().as(GetLagRequestHeader.class).afterTopic()));
     }
 
     private TopicSummaries page(String afterTopic) {

@@ -70,7 +70,8 @@ public final class TransactionAdmin {
 
     /** Handles LIST_TRANSACTIONS (30003). */
     public void list(RemotingCommand request, Reply reply) {
-        ListTransactionsRequestHeader asked = ListTransactionsRequestHeader.read(request.fields());
+        ListTransactionsRequestHeader asked =
+                request.fields().as(ListTransactionsRequestHeader.class);
         int most = Math.max(1, Math.min(asked.most(), MOST_PER_ANSWER));
         List<OpenTransaction> found = new ArrayList<>();
         long next = halves.nextOpen(Math.max(0, asked.queueOffset()));
@@ -134,7 +135,7 @@ public final class TransactionAdmin {
 
     /** Handles RESUME_CHECK_HALF_MESSAGE (323). */
     public void resume(RemotingCommand request, Reply reply) {
-        String id = ResumeCheckHalfMessageRequestHeader.read(request.fields()).msgId();
+        String id = request.fields().as(ResumeCheckHalfMessageRequestHeader.class).msgId();
         Optional<MappedSlice> found = store.message(MessageId.parse(id).physicalOffset());
         if (found.isEmpty()) {
             throw new RequestRefused(

@@ -9,6 +9,7 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
 import io.apogeemq.remoting.protocol.group.GroupForbidden;
 import java.nio.file.Path;
@@ -159,7 +160,7 @@ class ReadLimitsTest {
 
     private static boolean state(Answer answer) {
         assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
-        return GroupForbidden.fromJson(answer.body()).readable();
+        return WireJson.read(answer.body(), GroupForbidden.class).readable();
     }
 
     private static void assertPaused(Answer answer) {

@@ -18,6 +18,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupResponseBody;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
@@ -79,9 +80,10 @@ class GroupRequestsTest {
         Answer answer = broker.call(RecordedFrames.request("010-j540-consumer-list"));
 
         assertEquals(
-                GetConsumerListByGroupResponseBody.fromJson(
-                        RecordedFrames.response("010-j540-consumer-list").bodyBytes()),
-                GetConsumerListByGroupResponseBody.fromJson(answer.body()));
+                WireJson.read(
+                        RecordedFrames.response("010-j540-consumer-list").bodyBytes(),
+                        GetConsumerListByGroupResponseBody.class),
+                WireJson.read(answer.body(), GetConsumerListByGroupResponseBody.class));
     }
 
     @Test
@@ -186,9 +188,10 @@ class GroupRequestsTest {
         LockBatchResponseBody other = lock("CGO_goldenJ5", "other", "GoldenOrderJ5", 1);
 
         assertEquals(
-                LockBatchResponseBody.fromJson(
-                        RecordedFrames.response("015-j540-lock-batch").bodyBytes()),
-                LockBatchResponseBody.fromJson(answer.body()));
+                WireJson.read(
+                        RecordedFrames.response("015-j540-lock-batch").bodyBytes(),
+                        LockBatchResponseBody.class),
+                WireJson.read(answer.body(), LockBatchResponseBody.class));
         assertEquals(List.of(), other.lockOkMqSet());
     }
 
@@ -226,7 +229,7 @@ class GroupRequestsTest {
 
         assertEquals(0, answer.code());
         assertTrue(
-                QueryAssignmentResponseBody.fromJson(answer.body())
+                WireJson.read(answer.body(), QueryAssignmentResponseBody.class)
                         .messageQueueAssignments()
                         .isEmpty());
     }
@@ -262,16 +265,18 @@ class GroupRequestsTest {
     private List<String> members(String group) {
         Answer answer =
                 broker.call(RequestCode.GET_CONSUMER_LIST_BY_GROUP, new ConsumerGroupHeader(group));
-        return GetConsumerListByGroupResponseBody.fromJson(answer.body()).consumerIdList();
+        return WireJson.read(answer.body(), GetConsumerListByGroupResponseBody.class)
+                .consumerIdList();
     }
 
     private LockBatchResponseBody lock(String group, String clientId, String topic, int queueId) {
         MessageQueue queue = new MessageQueue(topic, "brk-a", queueId);
-        return LockBatchResponseBody.fromJson(
+        return WireJson.read(
                 call(
                                 RequestCode.LOCK_BATCH_MQ,
                                 new LockBatchRequestBody(group, clientId, List.of(queue), false))
-                        .body());
+                        .body(),
+                LockBatchResponseBody.class);
     }
 
     private Answer call(int code, JsonBody body) {

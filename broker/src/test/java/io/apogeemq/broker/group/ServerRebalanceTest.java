@@ -13,6 +13,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody;
 import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody.Assignment;
@@ -88,7 +89,7 @@ class ServerRebalanceTest {
                         new MessageQueue("T", "brk-a", 1),
                         new MessageQueue("T", "brk-b", 0),
                         new MessageQueue("T", "brk-b", 1)),
-                QueryAssignmentResponseBody.fromJson(answer.body())
+                WireJson.read(answer.body(), QueryAssignmentResponseBody.class)
                         .messageQueueAssignments()
                         .orElseThrow()
                         .stream()
@@ -163,7 +164,7 @@ class ServerRebalanceTest {
     }
 
     private List<String> modes(String topic) {
-        return QueryAssignmentResponseBody.fromJson(ask(topic, CLIENT, "AVG").body())
+        return WireJson.read(ask(topic, CLIENT, "AVG").body(), QueryAssignmentResponseBody.class)
                 .messageQueueAssignments()
                 .orElseThrow()
                 .stream()
@@ -188,7 +189,7 @@ class ServerRebalanceTest {
     }
 
     private List<Assignment> assignments(String clientId) {
-        return QueryAssignmentResponseBody.fromJson(ask(clientId, "AVG").body())
+        return WireJson.read(ask(clientId, "AVG").body(), QueryAssignmentResponseBody.class)
                 .messageQueueAssignments()
                 .orElseThrow();
     }

@@ -124,7 +124,7 @@ class LagTest {
                     1,
                     WireJson.object(spans)
                                     .arrayOrEmpty("consumeTimeSpanSet")
-                                    .toObjects(QueueTimeSpan::read)
+                                    .toObjects(QueueTimeSpan.class)
                                     .get(0)
                                     .delayMillis()
                             / HOUR);

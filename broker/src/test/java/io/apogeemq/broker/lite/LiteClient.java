@@ -72,7 +72,8 @@ public final class LiteClient implements AutoCloseable {
                                         RequestCode.NOTIFY_UNSUBSCRIBE_LITE,
                                         (request, reply) ->
                                                 evictedFrom.add(
-                                                        UnsubscribeLiteHeader.read(request.fields())
+                                                        request.fields()
+                                                                .as(UnsubscribeLiteHeader.class)
                                                                 .liteTopic()))
                                 .build(),
                         ConnectionListener.NONE);

@@ -86,7 +86,8 @@ class NamesrvRegistrationTest {
 
         private void register(RemotingCommand request, Reply reply) {
             byte[] body = request.bodyBytes();
-            RegisterBrokerRequestHeader header = RegisterBrokerRequestHeader.read(request.fields());
+            RegisterBrokerRequestHeader header =
+                    request.fields().as(RegisterBrokerRequestHeader.class);
             assertEquals(RegisterBrokerBody.crc32(body), header.bodyCrc32());
             registrations.add(
                     new Registration(header, RegisterBrokerBody.read(body, request.version())));

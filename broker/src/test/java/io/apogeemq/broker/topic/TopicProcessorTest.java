@@ -11,6 +11,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
 import io.apogeemq.remoting.protocol.topic.GetTopicConfigRequestHeader;
@@ -198,7 +199,7 @@ class TopicProcessorTest {
         Answer answer =
                 broker.call(RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER, CommandHeader.EMPTY);
 
-        List<String> names = TopicList.fromJson(answer.body()).topicList();
+        List<String> names = WireJson.read(answer.body(), TopicList.class).topicList();
         assertTrue(
                 names.containsAll(
                         List.of(

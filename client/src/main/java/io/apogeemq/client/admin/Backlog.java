@@ -99,7 +99,7 @@ public final class Backlog {
                                         brokerAddress,
                                         RequestCode.LIST_GROUP_SUMMARIES,
                                         new GetLagRequestHeader("", "", after, ""))
-                                .as(GroupSummaries::fromJson);
+                                .as(GroupSummaries.class);
                 all.addAll(page.groups());
                 if (page.isComplete() || page.groups().isEmpty()) {
                     return Optional.of(List.copyOf(all));

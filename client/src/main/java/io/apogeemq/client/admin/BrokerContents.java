@@ -6,6 +6,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
 import io.apogeemq.remoting.protocol.admin.QueryConsumeQueueRequestHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupList;
@@ -60,10 +61,11 @@ public final class BrokerContents {
     /** The names that the broker reserves for its own topics. */
     public Set<String> systemTopics() {
         return Set.copyOf(
-                TopicList.fromJson(
+                WireJson.read(
                                 table(
                                         "system topics",
-                                        RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER))
+                                        RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER),
+                                TopicList.class)
                         .topicList());
     }
 
@@ -88,7 +90,7 @@ public final class BrokerContents {
                 var header = new GetLagRequestHeader("", "", "", after);
                 var page =
                         ask("list of topics", RequestCode.LIST_TOPIC_SUMMARIES, header)
-                                .as(TopicSummaries::fromJson);
+                                .as(TopicSummaries.class);
                 all.addAll(page.topics());
                 if (page.isComplete() || page.topics().isEmpty()) {
                     return List.copyOf(all);
@@ -162,7 +164,9 @@ public final class BrokerContents {
 
     /** Queue offset of the next delivery of each delay level. */
     public SortedMap<Integer, Long> delayOffsets() {
-        return DelayOffsetTable.fromJson(table("delay progress", RequestCode.GET_ALL_DELAY_OFFSET))
+        return WireJson.read(
+                        table("delay progress", RequestCode.GET_ALL_DELAY_OFFSET),
+                        DelayOffsetTable.class)
                 .offsetTable();
     }
 

@@ -2,6 +2,7 @@ package io.apogeemq.client.admin;
 
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.AcknowledgeLossHeader;
 import io.apogeemq.remoting.protocol.admin.ArchiveChangeHeader;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
@@ -132,7 +133,9 @@ public final class Cluster {
     /** The runtime status of a broker, sorted by key. */
     public SortedMap<String, String> brokerStatus(String brokerAddress) {
         return new TreeMap<>(
-                KvTable.fromJson(read("status", brokerAddress, RequestCode.GET_BROKER_RUNTIME_INFO))
+                WireJson.read(
+                                read("status", brokerAddress, RequestCode.GET_BROKER_RUNTIME_INFO),
+                                KvTable.class)
                         .table());
     }
 
@@ -219,8 +222,9 @@ public final class Cluster {
     /** The producers that are connected to a broker, by group. */
     public SortedMap<String, List<ConnectedProducer>> producers(String brokerAddress) {
         return new TreeMap<>(
-                ProducerTable.fromJson(
-                                read("producers", brokerAddress, RequestCode.GET_ALL_PRODUCER_INFO))
+                WireJson.read(
+                                read("producers", brokerAddress, RequestCode.GET_ALL_PRODUCER_INFO),
+                                ProducerTable.class)
                         .data());
     }
 

@@ -29,9 +29,9 @@ public final class CopyJobs {
     public long estimatedBytes(String sourceAddress, CopyOrder order) {
         var header = new CopyJobRequestHeader(CopyJobRequestHeader.SIZE, order.name());
         String what = "the size of topic '" + order.sourceTopic() + "'";
-        return CopySizeHeader.read(
-                        calls.ask(what, sourceAddress, RequestCode.COPY_JOB, header, order.toJson())
-                                .fields())
+        return calls.ask(what, sourceAddress, RequestCode.COPY_JOB, header, order.toJson())
+                .fields()
+                .as(CopySizeHeader.class)
                 .bytes();
     }
 
@@ -109,7 +109,7 @@ public final class CopyJobs {
         String what =
                 "the divert of group '" + order.group() + "' from topic '" + order.topic() + "'";
         return calls.ask(what, masterAddress, RequestCode.DIVERT_BACKLOG, order.toJson())
-                .as(CopyJobList::fromJson)
+                .as(CopyJobList.class)
                 .jobs()
                 .get(0);
     }
@@ -120,7 +120,6 @@ public final class CopyJobs {
 
     private CopyJobList ask(String address, String name, CommandHeader header, byte[] order) {
         String what = name.isEmpty() ? "the list of copy jobs" : "copy job '" + name + "'";
-        return calls.ask(what, address, RequestCode.COPY_JOB, header, order)
-                .as(CopyJobList::fromJson);
+        return calls.ask(what, address, RequestCode.COPY_JOB, header, order).as(CopyJobList.class);
     }
 }

@@ -82,15 +82,13 @@ public final class DeadLetters {
                         .map(Topics::addressOf)
                         .findFirst()
                         .orElseThrow();
-        return GetEarliestMsgStoretimeResponseHeader.read(
-                        calls.ask(
-                                        "the time of the oldest message of topic '"
-                                                + queue.topic()
-                                                + "'",
-                                        address,
-                                        RequestCode.GET_EARLIEST_MSG_STORETIME,
-                                        new QueueHeader(queue.topic(), queue.queueId()))
-                                .fields())
+        return calls.ask(
+                        "the time of the oldest message of topic '" + queue.topic() + "'",
+                        address,
+                        RequestCode.GET_EARLIEST_MSG_STORETIME,
+                        new QueueHeader(queue.topic(), queue.queueId()))
+                .fields()
+                .as(GetEarliestMsgStoretimeResponseHeader.class)
                 .timestamp();
     }
 
@@ -241,7 +239,7 @@ public final class DeadLetters {
                                         RequestCode.DISMISS_DEAD_LETTERS,
                                         new ConsumerGroupHeader(group),
                                         rest.toJson())
-                                .as(Dismissal::fromJson);
+                                .as(Dismissal.class);
             }
         } catch (BrokerRefusedException e) {
             throw e.isUnsupported() ? withoutStates(what, brokerAddress) : e;

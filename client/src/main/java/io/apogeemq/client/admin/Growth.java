@@ -205,6 +205,6 @@ public final class Growth {
     private PendingWork ask(String address, String topic, String after, long timersFrom) {
         var header = new PendingWorkRequestHeader(topic, after, timersFrom);
         return calls.ask("the pending work", address, RequestCode.GET_PENDING_WORK, header)
-                .as(PendingWork::fromJson);
+                .as(PendingWork.class);
     }
 }

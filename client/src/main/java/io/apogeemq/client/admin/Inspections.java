@@ -3,6 +3,7 @@ package io.apogeemq.client.admin;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
@@ -73,7 +74,7 @@ public final class Inspections {
                                 nameServer,
                                 RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER)
                         .body();
-        return Set.copyOf(TopicList.fromJson(body).topicList());
+        return Set.copyOf(WireJson.read(body, TopicList.class).topicList());
     }
 
     /** The route of a topic at one NameServer; empty if it knows none. */

@@ -80,7 +80,7 @@ public final class NameServerAdmin {
                         address,
                         RequestCode.WIPE_WRITE_PERM_OF_BROKER,
                         new WritePermRequestHeader(brokerName));
-        return WipeWritePermOfBrokerResponseHeader.read(answer.fields()).wipeTopicCount();
+        return answer.fields().as(WipeWritePermOfBrokerResponseHeader.class).wipeTopicCount();
     }
 
     /**
@@ -95,7 +95,7 @@ public final class NameServerAdmin {
                         address,
                         RequestCode.ADD_WRITE_PERM_OF_BROKER,
                         new WritePermRequestHeader(brokerName));
-        return AddWritePermOfBrokerResponseHeader.read(answer.fields()).addTopicCount();
+        return answer.fields().as(AddWritePermOfBrokerResponseHeader.class).addTopicCount();
     }
 
     private Answer ask(String what, String address, int code, CommandHeader header) {

@@ -199,7 +199,9 @@ public final class TopicReader {
     }
 
     private long offset(String what, MessageQueue queue, int code, CommandHeader header) {
-        return OffsetResponseHeader.read(calls.ask(what, addressOf(queue), code, header).fields())
+        return calls.ask(what, addressOf(queue), code, header)
+                .fields()
+                .as(OffsetResponseHeader.class)
                 .offset();
     }
 

@@ -6,6 +6,7 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.GroupList;
 import io.apogeemq.remoting.protocol.namesrv.DeleteTopicInNamesrvRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.GetKvConfigResponseHeader;
@@ -54,7 +55,7 @@ public final class Topics {
                                 "the list of topics",
                                 RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER,
                                 CommandHeader.EMPTY)
-                        .as(TopicList::fromJson)
+                        .as(TopicList.class)
                         .topicList());
     }
 
@@ -233,7 +234,7 @@ public final class Topics {
                                 RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
                                 new TopicHeader(topic))
                         .body();
-        return new TreeSet<>(GroupList.fromJson(body).groupList());
+        return new TreeSet<>(WireJson.read(body, GroupList.class).groupList());
     }
 
     /**
@@ -268,7 +269,7 @@ public final class Topics {
         return AdminCalls.unless(
                         ResponseCode.QUERY_NOT_FOUND,
                         () -> calls.askNameServers(what, RequestCode.GET_KV_CONFIG, header))
-                .map(answer -> GetKvConfigResponseHeader.read(answer.fields()).value())
+                .map(answer -> answer.fields().as(GetKvConfigResponseHeader.class).value())
                 .orElse("");
     }
 

@@ -72,7 +72,8 @@ final class BrokerRequests {
                                 "consumerGroup",
                                 (to, in, out) ->
                                         to.onEvicted(
-                                                UnsubscribeLiteHeader.read(in.fields())
+                                                in.fields()
+                                                        .as(UnsubscribeLiteHeader.class)
                                                         .liteTopic())))
                 .on(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, replies::onReply)
                 .build();

@@ -9,6 +9,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupResponseBody;
 import io.apogeemq.remoting.protocol.route.BrokerData;
@@ -88,7 +89,7 @@ final class BrokerGroupView implements GroupView {
     private static List<String> members(RemotingCommand response) {
         try {
             return response.code() == ResponseCode.SUCCESS
-                    ? GetConsumerListByGroupResponseBody.fromJson(response.bodyBytes())
+                    ? WireJson.read(response.bodyBytes(), GetConsumerListByGroupResponseBody.class)
                             .consumerIdList()
                     : List.of();
         } finally {

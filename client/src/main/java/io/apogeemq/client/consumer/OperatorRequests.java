@@ -118,7 +118,7 @@ final class OperatorRequests implements ConsumerMember {
 
     @Override
     public void onConsumerStatus(RemotingCommand request, Reply reply) {
-        String topic = GetConsumerStatusRequestHeader.read(request.fields()).topic();
+        String topic = request.fields().as(GetConsumerStatusRequestHeader.class).topic();
         SortedMap<MessageQueue, Long> progress = new TreeMap<>(member.queues().progress());
         progress.keySet().removeIf(queue -> !queue.topic().equals(topic));
         answer(reply, new ConsumerStatus(progress, Map.of()));
@@ -127,7 +127,7 @@ final class OperatorRequests implements ConsumerMember {
     @Override
     public void onRunningInfo(RemotingCommand request, Reply reply) {
         boolean withStacks =
-                GetConsumerRunningInfoRequestHeader.read(request.fields()).jstackEnable();
+                request.fields().as(GetConsumerRunningInfoRequestHeader.class).jstackEnable();
         connections
                 .timer()
                 .execute(() -> answer(reply, runningInfo(withStacks ? threadStacks() : "")));

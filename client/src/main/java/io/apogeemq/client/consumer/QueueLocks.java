@@ -6,6 +6,7 @@ import io.apogeemq.client.connection.QueueCalls;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
 import java.util.Collection;
@@ -53,7 +54,9 @@ final class QueueLocks {
                 request(RequestCode.LOCK_BATCH_MQ, ofOneBroker),
                 answer ->
                         Set.copyOf(
-                                LockBatchResponseBody.fromJson(answer.orRefused().bodyBytes())
+                                WireJson.read(
+                                                answer.orRefused().bodyBytes(),
+                                                LockBatchResponseBody.class)
                                         .lockOkMqSet()));
     }
 

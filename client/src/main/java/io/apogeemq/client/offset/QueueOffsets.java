@@ -62,6 +62,6 @@ public final class QueueOffsets {
                 queue,
                 what,
                 RemotingCommand.request(requestCode, header),
-                answer -> OffsetResponseHeader.read(answer.orRefused().fields()).offset());
+                answer -> answer.orRefused().fields().as(OffsetResponseHeader.class).offset());
     }
 }

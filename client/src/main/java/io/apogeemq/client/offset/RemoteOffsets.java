@@ -135,6 +135,6 @@ public final class RemoteOffsets implements ConsumeOffsets {
         if (answer.code() == ResponseCode.QUERY_NOT_FOUND) {
             return NONE;
         }
-        return OffsetResponseHeader.read(answer.orRefused().fields()).offset();
+        return answer.orRefused().fields().as(OffsetResponseHeader.class).offset();
     }
 }

@@ -13,6 +13,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyRequestHeader;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyResult;
 import io.apogeemq.remoting.protocol.admin.ConsumeStatus;
@@ -105,7 +106,8 @@ class OperatorRequestsTest {
                                 new GetConsumerStatusRequestHeader(TOPIC, GROUP, "")));
 
         assertEquals(
-                Map.of(Q0, 10L), ConsumerStatus.fromJson(response.bodyBytes()).messageQueueTable());
+                Map.of(Q0, 10L),
+                WireJson.read(response.bodyBytes(), ConsumerStatus.class).messageQueueTable());
         response.release();
     }
 

@@ -9,6 +9,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupResponseBody;
 import io.apogeemq.remoting.protocol.heartbeat.CheckClientConfigBody;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
@@ -266,14 +267,15 @@ final class ScriptedBroker implements AutoCloseable {
     }
 
     private synchronized void heartbeat(RemotingCommand request, Reply reply) {
-        HeartbeatData heartbeat = HeartbeatData.fromJson(request.bodyBytes());
+        HeartbeatData heartbeat = WireJson.read(request.bodyBytes(), HeartbeatData.class);
         heartbeats.add(heartbeat);
         clients.put(reply.connection(), heartbeat.clientId());
         ok(reply);
     }
 
     private void check(RemotingCommand request, Reply reply) {
-        checks.add(CheckClientConfigBody.fromJson(request.bodyBytes()).subscriptionData());
+        checks.add(
+                WireJson.read(request.bodyBytes(), CheckClientConfigBody.class).subscriptionData());
         reply.fail(checkCode, "because");
     }
 
@@ -300,7 +302,7 @@ final class ScriptedBroker implements AutoCloseable {
 
     private void queryOffset(RemotingCommand request, Reply reply) {
         QueryConsumerOffsetRequestHeader header =
-                QueryConsumerOffsetRequestHeader.read(request.fields());
+                request.fields().as(QueryConsumerOffsetRequestHeader.class);
         Long offset = offsets.get(queue(header.topic(), header.queueId()));
         if (offset == null) {
             reply.fail(ResponseCode.QUERY_NOT_FOUND, "Not found");
@@ -406,7 +408,7 @@ final class ScriptedBroker implements AutoCloseable {
     }
 
     private void lock(RemotingCommand request, Reply reply) {
-        LockBatchRequestBody body = LockBatchRequestBody.fromJson(request.bodyBytes());
+        LockBatchRequestBody body = WireJson.read(request.bodyBytes(), LockBatchRequestBody.class);
         List<MessageQueue> granted = new ArrayList<>();
         for (MessageQueue queue : body.mqSet()) {
             if (locks.computeIfAbsent(queue, key -> body.clientId()).equals(body.clientId())) {
@@ -421,7 +423,7 @@ final class ScriptedBroker implements AutoCloseable {
     }
 
     private void unlock(RemotingCommand request, Reply reply) {
-        LockBatchRequestBody body = LockBatchRequestBody.fromJson(request.bodyBytes());
+        LockBatchRequestBody body = WireJson.read(request.bodyBytes(), LockBatchRequestBody.class);
         for (MessageQueue queue : body.mqSet()) {
             locks.remove(queue, body.clientId());
             events.add("unlock " + queue.queueId());

@@ -7,6 +7,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupResponseBody;
 import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
 import io.apogeemq.remoting.protocol.route.BrokerData;
@@ -290,7 +291,7 @@ public final class FakeBroker implements AutoCloseable {
     }
 
     private void heartbeat(RemotingCommand request, Reply reply) {
-        heartbeats.add(HeartbeatData.fromJson(request.bodyBytes()));
+        heartbeats.add(WireJson.read(request.bodyBytes(), HeartbeatData.class));
         reply.send(RemotingCommand.response(0, null, out -> {}));
     }
 

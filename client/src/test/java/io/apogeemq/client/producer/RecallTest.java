@@ -62,7 +62,7 @@ class RecallTest {
         List<RecallMessageRequestHeader> asked = new CopyOnWriteArrayList<>();
         broker.onRecall(
                 (request, reply) -> {
-                    asked.add(RecallMessageRequestHeader.read(request.fields()));
+                    asked.add(request.fields().as(RecallMessageRequestHeader.class));
                     FakeBroker.succeed().on(request, reply);
                 });
 

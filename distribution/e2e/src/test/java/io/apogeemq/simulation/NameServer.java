@@ -38,7 +38,7 @@ final class NameServer {
     }
 
     private void register(RemotingCommand request, Reply reply) {
-        RegisterBrokerRequestHeader broker = RegisterBrokerRequestHeader.read(request.fields());
+        RegisterBrokerRequestHeader broker = request.fields().as(RegisterBrokerRequestHeader.class);
         registered.values().removeIf(it -> it.brokerAddr().equals(broker.brokerAddr()));
         registered.put(reply.connection(), broker);
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));

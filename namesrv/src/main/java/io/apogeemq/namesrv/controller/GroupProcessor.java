@@ -129,7 +129,7 @@ final class GroupProcessor {
 
     /** CONTROLLER_GET_NEXT_BROKER_ID (1012). */
     void nextBrokerId(RemotingCommand request, Reply reply) {
-        var header = BrokerNameHeader.read(request.fields());
+        var header = request.fields().as(BrokerNameHeader.class);
         read(
                 reply,
                 state ->
@@ -144,7 +144,7 @@ final class GroupProcessor {
 
     /** CONTROLLER_APPLY_BROKER_ID (1013). */
     void applyBrokerId(RemotingCommand request, Reply reply) {
-        var header = ApplyBrokerIdRequestHeader.read(request.fields());
+        var header = request.fields().as(ApplyBrokerIdRequestHeader.class);
         answer(
                 reply,
                 raft.submit(
@@ -160,7 +160,7 @@ final class GroupProcessor {
 
     /** GET_STORE_HISTORY (30040). */
     void storeHistory(RemotingCommand request, Reply reply) {
-        var header = RegisterToControllerRequestHeader.read(request.fields());
+        var header = request.fields().as(RegisterToControllerRequestHeader.class);
         read(
                 reply,
                 state -> {
@@ -197,7 +197,7 @@ final class GroupProcessor {
 
     /** CONTROLLER_REGISTER_BROKER (1003). */
     void register(RemotingCommand request, Reply reply) {
-        var header = RegisterToControllerRequestHeader.read(request.fields());
+        var header = request.fields().as(RegisterToControllerRequestHeader.class);
         String brokerName = header.brokerName();
         RegisterBroker registration =
                 new RegisterBroker(
@@ -225,7 +225,7 @@ final class GroupProcessor {
 
     /** CONTROLLER_ELECT_MASTER (1002), from a broker without a master or from an operator. */
     void electMaster(RemotingCommand request, Reply reply) {
-        var header = ElectMasterRequestHeader.read(request.fields());
+        var header = request.fields().as(ElectMasterRequestHeader.class);
         boolean namesBroker = header.brokerId() != ElectMasterRequestHeader.NO_BROKER;
         BrokerGroup group =
                 raft.state()
@@ -292,8 +292,8 @@ final class GroupProcessor {
 
     /** CONTROLLER_ALTER_SYNC_STATE_SET (1001), from a master. */
     void changeInSyncSet(RemotingCommand request, Reply reply) {
-        var header = AlterSyncStateSetRequestHeader.read(request.fields());
-        SyncStateSet wanted = SyncStateSet.fromJson(request.bodyBytes());
+        var header = request.fields().as(AlterSyncStateSetRequestHeader.class);
+        SyncStateSet wanted = WireJson.read(request.bodyBytes(), SyncStateSet.class);
         SortedSet<Long> live =
                 raft.state()
                         .group(header.brokerName())
@@ -319,7 +319,7 @@ final class GroupProcessor {
 
     /** CONTROLLER_GET_REPLICA_INFO (1004), from brokers that follow changes. */
     void replicaInfo(RemotingCommand request, Reply reply) {
-        String brokerName = GetReplicaInfoRequestHeader.read(request.fields()).brokerName();
+        String brokerName = request.fields().as(GetReplicaInfoRequestHeader.class).brokerName();
         read(
                 reply,
                 state -> {
@@ -359,7 +359,7 @@ final class GroupProcessor {
 
     /** CLEAN_BROKER_DATA (1011), from an operator. */
     void removeBrokers(RemotingCommand request, Reply reply) {
-        var header = CleanBrokerDataRequestHeader.read(request.fields());
+        var header = request.fields().as(CleanBrokerDataRequestHeader.class);
         Optional<BrokerGroup> group = raft.state().group(header.brokerName());
         SortedSet<Long> protectedIds =
                 header.isCleanLivingBroker()

@@ -36,7 +36,7 @@ final class MemberProcessor {
 
     /** CONTROLLER_ADD_MEMBER (30020). */
     void add(RemotingCommand request, Reply reply) {
-        var header = ControllerMemberRequestHeader.read(request.fields());
+        var header = request.fields().as(ControllerMemberRequestHeader.class);
         Matcher address = ADDRESS.matcher(header.address());
         if (!address.matches() || Integer.parseInt(address.group(1)) > MAX_PORT) {
             throw new RequestRefused(
@@ -48,7 +48,9 @@ final class MemberProcessor {
 
     /** CONTROLLER_REMOVE_MEMBER (30021). */
     void remove(RemotingCommand request, Reply reply) {
-        answer(raft.removeMember(ControllerMemberRequestHeader.read(request.fields()).id()), reply);
+        answer(
+                raft.removeMember(request.fields().as(ControllerMemberRequestHeader.class).id()),
+                reply);
     }
 
     private void answer(CompletableFuture<Void> change, Reply reply) {

@@ -35,7 +35,7 @@ public final class KvProcessor {
 
     /** PUT_KV_CONFIG (100). */
     public void put(RemotingCommand request, Reply reply) {
-        PutKvConfigRequestHeader header = PutKvConfigRequestHeader.read(request.fields());
+        PutKvConfigRequestHeader header = request.fields().as(PutKvConfigRequestHeader.class);
         requireText("namespace", header.namespace());
         requireText("key", header.key());
         change(() -> configs.put(header.namespace(), header.key(), header.value()));
@@ -45,7 +45,7 @@ public final class KvProcessor {
 
     /** GET_KV_CONFIG (101). */
     public void get(RemotingCommand request, Reply reply) {
-        KvKeyHeader header = KvKeyHeader.read(request.fields());
+        KvKeyHeader header = request.fields().as(KvKeyHeader.class);
         Optional<String> value = configs.value(header.namespace(), header.key());
         reply.send(
                 value.isPresent()
@@ -64,7 +64,7 @@ public final class KvProcessor {
 
     /** DELETE_KV_CONFIG (102); succeeds if there is no such entry. */
     public void delete(RemotingCommand request, Reply reply) {
-        KvKeyHeader header = KvKeyHeader.read(request.fields());
+        KvKeyHeader header = request.fields().as(KvKeyHeader.class);
         change(() -> configs.delete(header.namespace(), header.key()));
         log.info("kv config deleted namespace={} key={}", header.namespace(), header.key());
         reply.succeed();
@@ -72,7 +72,7 @@ public final class KvProcessor {
 
     /** GET_KVLIST_BY_NAMESPACE (219). */
     public void list(RemotingCommand request, Reply reply) {
-        String namespace = GetKvListByNamespaceRequestHeader.read(request.fields()).namespace();
+        String namespace = request.fields().as(GetKvListByNamespaceRequestHeader.class).namespace();
         Optional<Map<String, String>> table = configs.namespace(namespace);
         reply.send(
                 table.isPresent()

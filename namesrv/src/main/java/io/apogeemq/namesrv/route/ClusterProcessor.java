@@ -45,7 +45,7 @@ public final class ClusterProcessor {
 
     /** The same with these addresses. */
     public void memberGroup(RemotingCommand request, Reply reply, AddressKind addresses) {
-        BrokerNameHeader header = BrokerNameHeader.read(request.fields());
+        BrokerNameHeader header = request.fields().as(BrokerNameHeader.class);
         SortedMap<Long, String> members =
                 routes.snapshot()
                         .showing(addresses)

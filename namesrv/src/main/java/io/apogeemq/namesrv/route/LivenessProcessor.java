@@ -26,14 +26,15 @@ public final class LivenessProcessor {
 
     /** BROKER_HEARTBEAT (904). An unknown broker is not an error: it will register soon. */
     public void heartbeat(RemotingCommand request, Reply reply) {
-        BrokerHeartbeatRequestHeader header = BrokerHeartbeatRequestHeader.read(request.fields());
+        BrokerHeartbeatRequestHeader header =
+                request.fields().as(BrokerHeartbeatRequestHeader.class);
         liveness.heard(new BrokerAddress(header.clusterName(), header.brokerAddr()));
         reply.succeed();
     }
 
     /** QUERY_DATA_VERSION (322): whether the broker has to register its topics again. */
     public void queryDataVersion(RemotingCommand request, Reply reply) {
-        BrokerAddressHeader header = BrokerAddressHeader.read(request.fields());
+        BrokerAddressHeader header = request.fields().as(BrokerAddressHeader.class);
         if (!request.body().isReadable()) {
             throw new RequestRefused(
                     ResponseCode.INVALID_PARAMETER,

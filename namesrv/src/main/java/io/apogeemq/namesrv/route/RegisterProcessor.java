@@ -65,7 +65,7 @@ public final class RegisterProcessor {
             reply.fail(ResponseCode.SYSTEM_ERROR, CONNECTION_CLOSED);
             return;
         }
-        RegisterBrokerRequestHeader header = RegisterBrokerRequestHeader.read(request.fields());
+        RegisterBrokerRequestHeader header = request.fields().as(RegisterBrokerRequestHeader.class);
         requireText("brokerName", header.brokerName());
         requireText("brokerAddr", header.brokerAddr());
         requireText("clusterName", header.clusterName());
@@ -295,7 +295,7 @@ public final class RegisterProcessor {
 
     /** UNREGISTER_BROKER (104). */
     public void unregister(RemotingCommand request, Reply reply) {
-        BrokerAddressHeader header = BrokerAddressHeader.read(request.fields());
+        BrokerAddressHeader header = request.fields().as(BrokerAddressHeader.class);
         BrokerAddress address = new BrokerAddress(header.clusterName(), header.brokerAddr());
         boolean isOwn = routes.isRegisteredOver(reply.connection(), address);
         if (isOwn && routes.remove(address, header.brokerName())) {

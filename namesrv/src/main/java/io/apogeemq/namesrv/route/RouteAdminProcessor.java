@@ -37,7 +37,7 @@ public final class RouteAdminProcessor {
      * deletion, so a tool succeeds here with the rights that it had there. On the io thread.
      */
     public boolean hasNoRoute(RemotingCommand deletion) {
-        var header = DeleteTopicInNamesrvRequestHeader.read(deletion.fields());
+        var header = deletion.fields().as(DeleteTopicInNamesrvRequestHeader.class);
         RouteSnapshot now = routes.snapshot();
         return now.topics().find(header.topic()).stream()
                 .flatMap(known -> known.brokerNames().stream())
@@ -51,7 +51,7 @@ public final class RouteAdminProcessor {
     /** DELETE_TOPIC_IN_NAMESRV (216). */
     public void deleteTopic(RemotingCommand request, Reply reply) {
         DeleteTopicInNamesrvRequestHeader header =
-                DeleteTopicInNamesrvRequestHeader.read(request.fields());
+                request.fields().as(DeleteTopicInNamesrvRequestHeader.class);
         if (reply.rights()
                 .isPublic()) { // it had no route; a newer one is not this sender's to delete
             reply.succeed();
@@ -67,7 +67,7 @@ public final class RouteAdminProcessor {
 
     /** REGISTER_TOPIC_IN_NAMESRV (217). */
     public void registerTopic(RemotingCommand request, Reply reply) {
-        String topic = TopicHeader.read(request.fields()).topic();
+        String topic = request.fields().as(TopicHeader.class).topic();
         List<QueueData> queues = BodyReading.read(request, TopicRouteData::fromJson).queueDatas();
         for (QueueData here : queues) {
             if (routes.snapshot().group(here.brokerName()).isEmpty()) {
@@ -93,14 +93,14 @@ public final class RouteAdminProcessor {
 
     /** WIPE_WRITE_PERM_OF_BROKER (205). */
     public void wipeWritePermission(RemotingCommand request, Reply reply) {
-        String brokerName = WritePermRequestHeader.read(request.fields()).brokerName();
+        String brokerName = request.fields().as(WritePermRequestHeader.class).brokerName();
         int topics = setClosedForWriting(brokerName, true);
         reply.succeed(new WipeWritePermOfBrokerResponseHeader(topics));
     }
 
     /** ADD_WRITE_PERM_OF_BROKER (327). */
     public void addWritePermission(RemotingCommand request, Reply reply) {
-        String brokerName = WritePermRequestHeader.read(request.fields()).brokerName();
+        String brokerName = request.fields().as(WritePermRequestHeader.class).brokerName();
         int topics = setClosedForWriting(brokerName, false);
         reply.succeed(new AddWritePermOfBrokerResponseHeader(topics));
     }

@@ -41,7 +41,7 @@ public final class TopicListProcessor {
     /** GET_TOPICS_BY_CLUSTER (224); an unknown cluster has none. */
     public void ofCluster(RemotingCommand request, Reply reply) {
         require(rules.get().enableTopicList(), "enableTopicList");
-        String cluster = GetTopicsByClusterRequestHeader.read(request.fields()).cluster();
+        String cluster = request.fields().as(GetTopicsByClusterRequestHeader.class).cluster();
         Set<String> brokerNames =
                 new HashSet<>(routes.snapshot().clusters().getOrDefault(cluster, List.of()));
         answer(reply, topic -> topic.brokerNames().stream().anyMatch(brokerNames::contains));

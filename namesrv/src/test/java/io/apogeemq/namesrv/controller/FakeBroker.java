@@ -87,7 +87,7 @@ final class FakeBroker implements AutoCloseable {
                 call(
                         RequestCode.CONTROLLER_GET_NEXT_BROKER_ID,
                         new BrokerNameHeader(CLUSTER, name));
-        id = NextBrokerIdResponseHeader.read(next.fields()).nextBrokerId();
+        id = next.fields().as(NextBrokerIdResponseHeader.class).nextBrokerId();
         next.release();
         assertEquals(
                 ResponseCode.SUCCESS,

@@ -82,7 +82,7 @@ final class BodyWriter {
 
     private static String text(Object value) {
         if (value instanceof Enum<?> constant) {
-            return constant.name();
+            return WireEnum.wireNameOf(constant);
         }
         if (!(value instanceof String)) {
             BodyReader.factoryOf(value.getClass()); // refuses what could not be read again

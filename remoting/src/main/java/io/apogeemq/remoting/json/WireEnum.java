@@ -32,6 +32,11 @@ public enum WireEnum {
         WireEnum value();
     }
 
+    /** An enum whose constants have other names on the wire. */
+    public interface Renamed {
+        String wireName();
+    }
+
     @SuppressWarnings("ImmutableEnumChecker") // a copy that can't be changed
     private final Map<String, String> byOrdinal;
 
@@ -41,6 +46,20 @@ public enum WireEnum {
             found.put(Integer.toString(found.size()), name);
         }
         byOrdinal = Map.copyOf(found);
+    }
+
+    /** The constant with this name on the wire. A later release may send one that is unknown here. */
+    public static <E extends Enum<E>> E constantOr(String name, E ifUnknown) {
+        for (E constant : ifUnknown.getDeclaringClass().getEnumConstants()) {
+            if (wireNameOf(constant).equals(name)) {
+                return constant;
+            }
+        }
+        return ifUnknown;
+    }
+
+    static String wireNameOf(Enum<?> constant) {
+        return constant instanceof Renamed renamed ? renamed.wireName() : constant.name();
     }
 
     /** The name that an ordinal stands for; any other text is returned as it is. */

@@ -7,6 +7,7 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
@@ -56,6 +57,9 @@ class BodyRoundTripTest {
                 if (method.getName().equals("fromJson")) {
                     return method.invoke(null, json);
                 }
+            }
+            if (BoundBody.class.isAssignableFrom(type)) {
+                return WireJson.read(json, type.asSubclass(BoundBody.class));
             }
             return type.getMethod("read", JsonObject.class).invoke(null, WireJson.object(json));
         } catch (ReflectiveOperationException e) {

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.CanonicalJson;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.BrokerConsumeStats;
 import io.apogeemq.remoting.protocol.admin.BrokerStatsData;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyResult;
@@ -57,7 +59,7 @@ class GoldenBodiesTest {
                 "130-j540-heartbeat-v2-without-sub.req"
             })
     void heartbeats(String frame) {
-        assertKept(frame, HeartbeatData::fromJson);
+        assertKept(frame, HeartbeatData.class);
     }
 
     @Test
@@ -77,7 +79,7 @@ class GoldenBodiesTest {
             })
     void registrations(String frame) {
         RemotingCommand request = Frames.golden(frame);
-        var header = RegisterBrokerRequestHeader.read(request.fields());
+        var header = request.fields().as(RegisterBrokerRequestHeader.class);
 
         assertEquals(header.bodyCrc32(), RegisterBrokerBody.crc32(request.bodyBytes()));
         assertKept(frame, body -> RegisterBrokerBody.read(body, request.version()));
@@ -93,7 +95,7 @@ class GoldenBodiesTest {
                 RegisterBrokerBody.read(body.toCompressed(request.version()), request.version());
 
         assertEquals(
-                RegisterBrokerRequestHeader.read(request.fields()).bodyCrc32(),
+                request.fields().as(RegisterBrokerRequestHeader.class).bodyCrc32(),
                 RegisterBrokerBody.crc32(compressed));
         assertTrue(body.topicTable().topics().size() > 1);
         assertEquals(body, again);
@@ -109,13 +111,13 @@ class GoldenBodiesTest {
 
     @Test
     void groupsAndLocks() {
-        assertKept("010-j540-consumer-list.resp", GetConsumerListByGroupResponseBody::fromJson);
-        assertKept("015-j540-lock-batch.req", LockBatchRequestBody::fromJson);
-        assertKept("015-j540-lock-batch.resp", LockBatchResponseBody::fromJson);
-        assertKept("057-j540-check-client-config-ok.req", CheckClientConfigBody::fromJson);
+        assertKept("010-j540-consumer-list.resp", GetConsumerListByGroupResponseBody.class);
+        assertKept("015-j540-lock-batch.req", LockBatchRequestBody.class);
+        assertKept("015-j540-lock-batch.resp", LockBatchResponseBody.class);
+        assertKept("057-j540-check-client-config-ok.req", CheckClientConfigBody.class);
         assertKept("108-admin-consumer-connection.resp", ConsumerConnection::fromJson);
         assertKept("110-admin-producer-connection.resp", ProducerConnection::fromJson);
-        assertKept("111-admin-all-producers.resp", ProducerTable::fromJson);
+        assertKept("111-admin-all-producers.resp", ProducerTable.class);
         assertKept("105-admin-get-all-subgroups.resp", SubscriptionGroupTable::fromJson);
         assertKept(
                 "104-admin-update-subgroup.req",
@@ -127,8 +129,8 @@ class GoldenBodiesTest {
     @Test
     void nameServerBodies() {
         assertKept("092-admin-cluster-list.resp", ClusterInfo::fromJson);
-        assertKept("093-admin-topic-list-ns.resp", TopicList::fromJson);
-        assertKept("088-broker-register-full.resp", KvTable::fromJson);
+        assertKept("093-admin-topic-list-ns.resp", TopicList.class);
+        assertKept("088-broker-register-full.resp", KvTable.class);
     }
 
     @Test
@@ -141,22 +143,22 @@ class GoldenBodiesTest {
         assertKept("112-admin-consumer-running-info.resp", ConsumerRunningInfo::fromJson);
         assertKept("113-admin-broker-consume-stats.resp", BrokerConsumeStats::fromJson);
         assertKept("114-admin-view-stats.resp", BrokerStatsData::fromJson);
-        assertKept("115-admin-broker-runtime.resp", KvTable::fromJson);
+        assertKept("115-admin-broker-runtime.resp", KvTable.class);
         assertKept("120-admin-reset-offset.resp", ResetOffsetBody::fromJson);
         assertKept("133-push-reset-offset.req", ResetOffsetBody::fromJson);
-        assertKept("134-push-consumer-status.resp", ConsumerStatus::fromJson);
-        assertKept("135-admin-consumer-status.resp", ConsumerStatus::fromJson);
+        assertKept("134-push-consumer-status.resp", ConsumerStatus.class);
+        assertKept("135-admin-consumer-status.resp", ConsumerStatus.class);
         assertKept("136-push-consume-directly.resp", ConsumeMessageDirectlyResult::fromJson);
-        assertKept("139-slave-delay-offsets.resp", DelayOffsetTable::fromJson);
+        assertKept("139-slave-delay-offsets.resp", DelayOffsetTable.class);
     }
 
     @Test
     void controllerBodies() {
-        assertKept("145-ctl-register-broker.resp", SyncStateSet::fromJson);
-        assertKept("146-ctl-elect-master.resp", ElectMasterResponseBody::fromJson);
+        assertKept("145-ctl-register-broker.resp", SyncStateSet.class);
+        assertKept("146-ctl-elect-master.resp", ElectMasterResponseBody.class);
         assertKept("148-ctl-sync-state-data.resp", SyncStateData::fromJson);
-        assertKept("149-ctl-alter-sync-state-set.req", SyncStateSet::fromJson);
-        assertKept("151-ctl-notify-role-changed.req", SyncStateSet::fromJson);
+        assertKept("149-ctl-alter-sync-state-set.req", SyncStateSet.class);
+        assertKept("151-ctl-notify-role-changed.req", SyncStateSet.class);
     }
 
     @Test
@@ -179,6 +181,10 @@ class GoldenBodiesTest {
                 new String(body, StandardCharsets.UTF_8),
                 new String(
                         PropertiesText.write(PropertiesText.read(body)), StandardCharsets.UTF_8));
+    }
+
+    private static void assertKept(String frame, Class<? extends BoundBody> type) {
+        assertKept(frame, json -> WireJson.read(json, type));
     }
 
     private static void assertKept(String frame, Function<byte[], JsonBody> reader) {

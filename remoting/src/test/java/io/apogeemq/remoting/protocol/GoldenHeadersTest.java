@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -85,124 +86,124 @@ class GoldenHeadersTest {
             Map.ofEntries(
                     entry(RequestCode.SEND_MESSAGE, GoldenHeadersTest::sendV1),
                     entry(RequestCode.PULL_MESSAGE, PullMessageRequestHeader::read),
-                    entry(RequestCode.QUERY_MESSAGE, QueryMessageRequestHeader::read),
+                    entry(RequestCode.QUERY_MESSAGE, QueryMessageRequestHeader.class),
                     entry(
                             RequestCode.QUERY_CONSUMER_OFFSET,
-                            QueryConsumerOffsetRequestHeader::read),
+                            QueryConsumerOffsetRequestHeader.class),
                     entry(
                             RequestCode.UPDATE_CONSUMER_OFFSET,
                             UpdateConsumerOffsetRequestHeader::read),
-                    entry(RequestCode.UPDATE_AND_CREATE_TOPIC, CreateTopicRequestHeader::read),
+                    entry(RequestCode.UPDATE_AND_CREATE_TOPIC, CreateTopicRequestHeader.class),
                     entry(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, SearchOffsetRequestHeader::read),
-                    entry(RequestCode.GET_MAX_OFFSET, GetMaxOffsetRequestHeader::read),
-                    entry(RequestCode.GET_MIN_OFFSET, QueueHeader::read),
-                    entry(RequestCode.GET_EARLIEST_MSG_STORETIME, QueueHeader::read),
-                    entry(RequestCode.VIEW_MESSAGE_BY_ID, ViewMessageRequestHeader::read),
-                    entry(RequestCode.UNREGISTER_CLIENT, UnregisterClientRequestHeader::read),
+                    entry(RequestCode.GET_MAX_OFFSET, GetMaxOffsetRequestHeader.class),
+                    entry(RequestCode.GET_MIN_OFFSET, QueueHeader.class),
+                    entry(RequestCode.GET_EARLIEST_MSG_STORETIME, QueueHeader.class),
+                    entry(RequestCode.VIEW_MESSAGE_BY_ID, ViewMessageRequestHeader.class),
+                    entry(RequestCode.UNREGISTER_CLIENT, UnregisterClientRequestHeader.class),
                     entry(
                             RequestCode.CONSUMER_SEND_MSG_BACK,
                             ConsumerSendMsgBackRequestHeader::read),
                     entry(RequestCode.END_TRANSACTION, EndTransactionRequestHeader::read),
-                    entry(RequestCode.GET_CONSUMER_LIST_BY_GROUP, ConsumerGroupHeader::read),
+                    entry(RequestCode.GET_CONSUMER_LIST_BY_GROUP, ConsumerGroupHeader.class),
                     entry(
                             RequestCode.CHECK_TRANSACTION_STATE,
                             CheckTransactionStateRequestHeader::read),
-                    entry(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, ConsumerGroupHeader::read),
-                    entry(RequestCode.PUT_KV_CONFIG, PutKvConfigRequestHeader::read),
-                    entry(RequestCode.GET_KV_CONFIG, KvKeyHeader::read),
-                    entry(RequestCode.REGISTER_BROKER, RegisterBrokerRequestHeader::read),
-                    entry(RequestCode.UNREGISTER_BROKER, BrokerAddressHeader::read),
+                    entry(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, ConsumerGroupHeader.class),
+                    entry(RequestCode.PUT_KV_CONFIG, PutKvConfigRequestHeader.class),
+                    entry(RequestCode.GET_KV_CONFIG, KvKeyHeader.class),
+                    entry(RequestCode.REGISTER_BROKER, RegisterBrokerRequestHeader.class),
+                    entry(RequestCode.UNREGISTER_BROKER, BrokerAddressHeader.class),
                     entry(RequestCode.GET_ROUTEINFO_BY_TOPIC, GetRouteInfoRequestHeader::read),
                     entry(
                             RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
-                            GetAllSubscriptionGroupRequestHeader::read),
-                    entry(RequestCode.GET_TOPIC_STATS_INFO, TopicHeader::read),
-                    entry(RequestCode.GET_CONSUMER_CONNECTION_LIST, ConsumerGroupHeader::read),
+                            GetAllSubscriptionGroupRequestHeader.class),
+                    entry(RequestCode.GET_TOPIC_STATS_INFO, TopicHeader.class),
+                    entry(RequestCode.GET_CONSUMER_CONNECTION_LIST, ConsumerGroupHeader.class),
                     entry(
                             RequestCode.GET_PRODUCER_CONNECTION_LIST,
-                            GetProducerConnectionListRequestHeader::read),
-                    entry(RequestCode.WIPE_WRITE_PERM_OF_BROKER, WritePermRequestHeader::read),
+                            GetProducerConnectionListRequestHeader.class),
+                    entry(RequestCode.WIPE_WRITE_PERM_OF_BROKER, WritePermRequestHeader.class),
                     entry(
                             RequestCode.DELETE_SUBSCRIPTIONGROUP,
-                            DeleteSubscriptionGroupRequestHeader::read),
-                    entry(RequestCode.GET_CONSUME_STATS, GetConsumeStatsRequestHeader::read),
-                    entry(RequestCode.DELETE_TOPIC_IN_BROKER, TopicHeader::read),
+                            DeleteSubscriptionGroupRequestHeader.class),
+                    entry(RequestCode.GET_CONSUME_STATS, GetConsumeStatsRequestHeader.class),
+                    entry(RequestCode.DELETE_TOPIC_IN_BROKER, TopicHeader.class),
                     entry(
                             RequestCode.DELETE_TOPIC_IN_NAMESRV,
-                            DeleteTopicInNamesrvRequestHeader::read),
+                            DeleteTopicInNamesrvRequestHeader.class),
                     entry(RequestCode.RESET_CONSUMER_CLIENT_OFFSET, ResetOffsetRequestHeader::read),
                     entry(
                             RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT,
-                            GetConsumerStatusRequestHeader::read),
+                            GetConsumerStatusRequestHeader.class),
                     entry(
                             RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
                             ResetOffsetRequestHeader::read),
                     entry(
                             RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS,
-                            GetConsumerStatusRequestHeader::read),
+                            GetConsumerStatusRequestHeader.class),
                     entry(
                             RequestCode.GET_CONSUMER_RUNNING_INFO,
-                            GetConsumerRunningInfoRequestHeader::read),
+                            GetConsumerRunningInfoRequestHeader.class),
                     entry(
                             RequestCode.CONSUME_MESSAGE_DIRECTLY,
-                            ConsumeMessageDirectlyRequestHeader::read),
+                            ConsumeMessageDirectlyRequestHeader.class),
                     entry(RequestCode.SEND_MESSAGE_V2, GoldenHeadersTest::sendV2),
                     entry(
                             RequestCode.VIEW_BROKER_STATS_DATA,
-                            ViewBrokerStatsDataRequestHeader::read),
+                            ViewBrokerStatsDataRequestHeader.class),
                     entry(
                             RequestCode.GET_BROKER_CONSUME_STATS,
-                            GetBrokerConsumeStatsRequestHeader::read),
+                            GetBrokerConsumeStatsRequestHeader.class),
                     entry(RequestCode.SEND_BATCH_MESSAGE, GoldenHeadersTest::sendV2),
                     entry(RequestCode.SEND_REPLY_MESSAGE_V2, GoldenHeadersTest::sendV2),
                     entry(
                             RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT,
                             PushReplyMessageRequestHeader::read),
-                    entry(RequestCode.GET_TOPIC_CONFIG, GetTopicConfigRequestHeader::read),
+                    entry(RequestCode.GET_TOPIC_CONFIG, GetTopicConfigRequestHeader.class),
                     entry(RequestCode.LITE_PULL_MESSAGE, PullMessageRequestHeader::read),
-                    entry(RequestCode.RECALL_MESSAGE, RecallMessageRequestHeader::read),
-                    entry(RequestCode.BROKER_HEARTBEAT, BrokerHeartbeatRequestHeader::read),
+                    entry(RequestCode.RECALL_MESSAGE, RecallMessageRequestHeader.class),
+                    entry(RequestCode.BROKER_HEARTBEAT, BrokerHeartbeatRequestHeader.class),
                     entry(
                             RequestCode.CONTROLLER_ALTER_SYNC_STATE_SET,
-                            AlterSyncStateSetRequestHeader::read),
-                    entry(RequestCode.CONTROLLER_ELECT_MASTER, ElectMasterRequestHeader::read),
+                            AlterSyncStateSetRequestHeader.class),
+                    entry(RequestCode.CONTROLLER_ELECT_MASTER, ElectMasterRequestHeader.class),
                     entry(
                             RequestCode.CONTROLLER_REGISTER_BROKER,
-                            RegisterToControllerRequestHeader::read),
+                            RegisterToControllerRequestHeader.class),
                     entry(RequestCode.NOTIFY_BROKER_ROLE_CHANGED, MasterHeader::read),
-                    entry(RequestCode.CLEAN_BROKER_DATA, CleanBrokerDataRequestHeader::read),
-                    entry(RequestCode.CONTROLLER_GET_NEXT_BROKER_ID, BrokerNameHeader::read),
+                    entry(RequestCode.CLEAN_BROKER_DATA, CleanBrokerDataRequestHeader.class),
+                    entry(RequestCode.CONTROLLER_GET_NEXT_BROKER_ID, BrokerNameHeader.class),
                     entry(
                             RequestCode.CONTROLLER_APPLY_BROKER_ID,
-                            ApplyBrokerIdRequestHeader::read));
+                            ApplyBrokerIdRequestHeader.class));
 
     private static final Map<Integer, Function<HeaderFields, CommandHeader>> RESPONSES =
             Map.ofEntries(
                     entry(RequestCode.SEND_MESSAGE, SendMessageResponseHeader::read),
                     entry(RequestCode.PULL_MESSAGE, PullMessageResponseHeader::read),
-                    entry(RequestCode.QUERY_MESSAGE, QueryMessageResponseHeader::read),
-                    entry(RequestCode.QUERY_CONSUMER_OFFSET, OffsetResponseHeader::read),
-                    entry(RequestCode.GET_BROKER_CONFIG, GetBrokerConfigResponseHeader::read),
-                    entry(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, OffsetResponseHeader::read),
-                    entry(RequestCode.GET_MAX_OFFSET, OffsetResponseHeader::read),
-                    entry(RequestCode.GET_MIN_OFFSET, OffsetResponseHeader::read),
+                    entry(RequestCode.QUERY_MESSAGE, QueryMessageResponseHeader.class),
+                    entry(RequestCode.QUERY_CONSUMER_OFFSET, OffsetResponseHeader.class),
+                    entry(RequestCode.GET_BROKER_CONFIG, GetBrokerConfigResponseHeader.class),
+                    entry(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, OffsetResponseHeader.class),
+                    entry(RequestCode.GET_MAX_OFFSET, OffsetResponseHeader.class),
+                    entry(RequestCode.GET_MIN_OFFSET, OffsetResponseHeader.class),
                     entry(
                             RequestCode.GET_EARLIEST_MSG_STORETIME,
-                            GetEarliestMsgStoretimeResponseHeader::read),
-                    entry(RequestCode.HEART_BEAT, HeartbeatResponseHeader::read),
-                    entry(RequestCode.GET_KV_CONFIG, GetKvConfigResponseHeader::read),
-                    entry(RequestCode.REGISTER_BROKER, RegisterBrokerResponseHeader::read),
+                            GetEarliestMsgStoretimeResponseHeader.class),
+                    entry(RequestCode.HEART_BEAT, HeartbeatResponseHeader.class),
+                    entry(RequestCode.GET_KV_CONFIG, GetKvConfigResponseHeader.class),
+                    entry(RequestCode.REGISTER_BROKER, RegisterBrokerResponseHeader.class),
                     entry(
                             RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
-                            GetAllSubscriptionGroupResponseHeader::read),
+                            GetAllSubscriptionGroupResponseHeader.class),
                     entry(
                             RequestCode.WIPE_WRITE_PERM_OF_BROKER,
-                            WipeWritePermOfBrokerResponseHeader::read),
+                            WipeWritePermOfBrokerResponseHeader.class),
                     entry(RequestCode.SEND_MESSAGE_V2, SendMessageResponseHeader::read),
                     entry(RequestCode.SEND_BATCH_MESSAGE, SendMessageResponseHeader::read),
                     entry(RequestCode.SEND_REPLY_MESSAGE_V2, SendMessageResponseHeader::read),
                     entry(RequestCode.LITE_PULL_MESSAGE, PullMessageResponseHeader::read),
-                    entry(RequestCode.RECALL_MESSAGE, RecallMessageResponseHeader::read),
+                    entry(RequestCode.RECALL_MESSAGE, RecallMessageResponseHeader.class),
                     entry(RequestCode.CONTROLLER_ELECT_MASTER, MasterHeader::read),
                     entry(
                             RequestCode.CONTROLLER_REGISTER_BROKER,
@@ -212,12 +213,17 @@ class GoldenHeadersTest {
                             ControllerMetadataResponseHeader::read),
                     entry(
                             RequestCode.CONTROLLER_GET_NEXT_BROKER_ID,
-                            NextBrokerIdResponseHeader::read),
-                    entry(RequestCode.CONTROLLER_APPLY_BROKER_ID, BrokerNameHeader::read));
+                            NextBrokerIdResponseHeader.class),
+                    entry(RequestCode.CONTROLLER_APPLY_BROKER_ID, BrokerNameHeader.class));
 
     private static Entry<Integer, Function<HeaderFields, CommandHeader>> entry(
             int code, Function<HeaderFields, CommandHeader> read) {
         return Map.entry(code, read);
+    }
+
+    private static Entry<Integer, Function<HeaderFields, CommandHeader>> entry(
+            int code, Class<? extends BoundHeader> type) {
+        return entry(code, in -> in.as(type));
     }
 
     private static CommandHeader sendV1(HeaderFields in) {

@@ -3,6 +3,7 @@ package io.apogeemq.remoting.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFieldException;
 import io.apogeemq.remoting.command.HeaderFields;
@@ -110,16 +111,18 @@ class HeaderRoundTripTest {
                 assertThrows(
                         HeaderFieldException.class,
                         () ->
-                                PutKvConfigRequestHeader.read(
-                                        Frames.overTheWire(onlyNamespace, SerializeType.JSON)
-                                                .fields()));
+                                Frames.overTheWire(onlyNamespace, SerializeType.JSON)
+                                        .fields()
+                                        .as(PutKvConfigRequestHeader.class));
 
         assertEquals("key", problem.field());
     }
 
     private static Object sendAndRead(CommandHeader header, SerializeType encoding) {
         HeaderFields fields = Frames.overTheWire(header, encoding).fields();
-        return HeaderReaders.read(header.getClass(), fields);
+        return header instanceof BoundHeader bound
+                ? fields.as(bound.getClass())
+                : HeaderReaders.read(header.getClass(), fields);
     }
 
     /** Calls the {@code read} method of a header record. */

@@ -95,7 +95,8 @@ public final class Decisions {
                     Statuses.requireSuccess(answer);
                     return RecallMessageResponse.newBuilder()
                             .setStatus(Statuses.OK)
-                            .setMessageId(RecallMessageResponseHeader.read(answer.fields()).msgId())
+                            .setMessageId(
+                                    answer.fields().as(RecallMessageResponseHeader.class).msgId())
                             .build();
                 });
     }

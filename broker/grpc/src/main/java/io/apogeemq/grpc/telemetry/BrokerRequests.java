@@ -84,7 +84,7 @@ public final class BrokerRequests {
 
     /** If the client does not hear of it, the master tells it again when it next sends its whole set. */
     private void evicted(RemotingCommand request, Reply reply) {
-        String liteTopic = UnsubscribeLiteHeader.read(request.fields()).liteTopic();
+        String liteTopic = request.fields().as(UnsubscribeLiteHeader.class).liteTopic();
         client.liteTopics().remove(liteTopic);
         client.commands()
                 .ifPresent(
@@ -98,7 +98,7 @@ public final class BrokerRequests {
     }
 
     private void runningInfo(RemotingCommand request, Reply reply) {
-        if (!GetConsumerRunningInfoRequestHeader.read(request.fields()).jstackEnable()) {
+        if (!request.fields().as(GetConsumerRunningInfoRequestHeader.class).jstackEnable()) {
             answer(reply, CompletableFuture.completedFuture(runningInfo("")));
             return;
         }

@@ -33,7 +33,8 @@ public final class RedriveProcessor {
                     .except(
                             "to start or stop",
                             request ->
-                                    !RedriveRequestHeader.read(request.fields())
+                                    !request.fields()
+                                            .as(RedriveRequestHeader.class)
                                             .action()
                                             .equals(RedriveRequestHeader.STATUS),
                             Permission.changing(
@@ -59,7 +60,7 @@ public final class RedriveProcessor {
 
     /** Handles the request. */
     public void redrive(RemotingCommand request, Reply reply) {
-        var header = RedriveRequestHeader.read(request.fields());
+        var header = request.fields().as(RedriveRequestHeader.class);
         String group = header.group();
         switch (header.action()) {
             case RedriveRequestHeader.START,
@@ -141,7 +142,7 @@ public final class RedriveProcessor {
 
     /** A start takes its group from the body. Dead letters may name any topic as their origin. */
     private static void requireRights(RemotingCommand request, Rights rights) {
-        var header = RedriveRequestHeader.read(request.fields());
+        var header = request.fields().as(RedriveRequestHeader.class);
         if (!List.of(
                         RedriveRequestHeader.START,
                         RedriveRequestHeader.FETCH,

@@ -1,11 +1,9 @@
 package io.apogeemq.broker.copyjob.run;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.BoundBody;
+import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
-import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -22,7 +20,7 @@ public record JobSpec(
         long beganMillis,
         long logOffset,
         Optional<RedriveStatus> redrive)
-        implements JsonBody {
+        implements BoundBody {
 
     /** A later one overrules an earlier one. */
     public enum Wish {
@@ -30,7 +28,11 @@ public record JobSpec(
         FINISH,
         STOP,
         /** Only of a job that has ended: it is no longer listed, and keeps its name. */
-        RETIRE
+        RETIRE;
+
+        static Wish named(String name) {
+            return WireEnum.constantOr(name, RUN);
+        }
     }
 
     String name() {
@@ -39,31 +41,5 @@ public record JobSpec(
 
     JobSpec with(CopyOrder otherOrder, Wish otherWish) {
         return new JobSpec(otherOrder, otherWish, slot, beganMillis, logOffset, redrive);
-    }
-
-    static JobSpec read(JsonObject in) {
-        String wish = in.requireString("wish");
-        return new JobSpec(
-                CopyOrder.read(in.requireObject("order")),
-                Arrays.stream(Wish.values())
-                        .filter(it -> it.name().equals(wish))
-                        .findAny()
-                        .orElse(Wish.RUN),
-                in.requireInt("slot"),
-                in.requireLong("beganMillis"),
-                in.requireLong("logOffset"),
-                in.has("redrive")
-                        ? Optional.of(RedriveStatus.read(in.requireObject("redrive")))
-                        : Optional.empty());
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("beganMillis", beganMillis)
-                .member("logOffset", logOffset)
-                .member("order", order);
-        redrive.ifPresent(started -> out.member("redrive", started));
-        out.member("slot", slot).member("wish", wish.name()).endObject();
     }
 }

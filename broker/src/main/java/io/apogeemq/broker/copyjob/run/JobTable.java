@@ -149,7 +149,7 @@ public final class JobTable implements StateTable {
             if (entry.isRemoval()) {
                 jobs.remove(name);
             } else if (key.startsWith(SPEC)) {
-                JobSpec spec = JobSpec.read(WireJson.object(entry.value()));
+                JobSpec spec = WireJson.object(entry.value()).as(JobSpec.class);
                 Job old = jobs.get(name);
                 JobProgress progress =
                         old == null
@@ -181,7 +181,7 @@ public final class JobTable implements StateTable {
     public void restore(JsonObject snapshot) {
         Map<String, Job> restored = new ConcurrentSkipListMap<>();
         for (JsonObject row : snapshot.arrayOrEmpty("jobs").toObjects(it -> it)) {
-            JobSpec spec = JobSpec.read(row.requireObject("spec"));
+            JobSpec spec = row.requireObject("spec").as(JobSpec.class);
             restored.put(
                     spec.name(),
                     new Job(spec, JobProgress.read(row.requireObject("progress")), ""));

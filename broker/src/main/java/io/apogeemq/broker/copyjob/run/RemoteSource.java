@@ -7,6 +7,7 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.ClosedLetters;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
@@ -65,7 +66,7 @@ final class RemoteSource implements Source {
         return askMaster(
                 RemotingCommand.request(
                         RequestCode.HOLD_FOR_COPY, CommandHeader.EMPTY, hold.toJson()),
-                answer -> QueueBounds.fromJson(answer.body()));
+                answer -> WireJson.read(answer.body(), QueueBounds.class));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
@@ -82,7 +83,7 @@ public final class LockJournal implements LockKeeper {
     }
 
     private void apply(MessageExt record) {
-        LockBatchRequestBody change = LockBatchRequestBody.fromJson(record.body());
+        LockBatchRequestBody change = WireJson.read(record.body(), LockBatchRequestBody.class);
         if (record.properties().has(RELEASED)) {
             locks.unlock(change.consumerGroup(), change.clientId(), change.mqSet());
         } else {

@@ -61,7 +61,7 @@ public final class InspectFeature {
         host.serve(
                 INSPECT_GROUP,
                 (request, reply) -> {
-                    var header = ConsumerGroupHeader.read(request.fields());
+                    var header = request.fields().as(ConsumerGroupHeader.class);
                     reply.succeedWith(group.inspect(header.consumerGroup(), reply.rights()));
                 },
                 Permission.group("consumerGroup", SUB, GET),

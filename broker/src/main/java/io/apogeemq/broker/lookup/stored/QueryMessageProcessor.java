@@ -59,7 +59,7 @@ public final class QueryMessageProcessor {
 
     /** Handles the request. */
     public void query(RemotingCommand request, Reply reply) {
-        QueryMessageRequestHeader header = QueryMessageRequestHeader.read(request.fields());
+        QueryMessageRequestHeader header = request.fields().as(QueryMessageRequestHeader.class);
         if (header.indexType().equals(TAG)) {
             reply.fail(
                     ResponseCode.REQUEST_CODE_NOT_SUPPORTED,

@@ -93,7 +93,7 @@ public final class ViewMessageProcessor {
 
     /** Handles the request. */
     public void view(RemotingCommand request, Reply reply) {
-        var asked = ViewMessageRequestHeader.read(request.fields());
+        var asked = request.fields().as(ViewMessageRequestHeader.class);
         long physicalOffset = asked.offset();
         Rights rights = reply.rights();
         Optional<byte[]> found =

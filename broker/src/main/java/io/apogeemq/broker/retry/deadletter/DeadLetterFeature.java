@@ -44,7 +44,8 @@ public final class DeadLetterFeature {
                 (request, reply) ->
                         reply.succeedWith(
                                 table.of(
-                                        ConsumerGroupHeader.read(request.fields())
+                                        request.fields()
+                                                .as(ConsumerGroupHeader.class)
                                                 .consumerGroup())),
                 Permission.group("consumerGroup", SUB, GET),
                 ADMIN,

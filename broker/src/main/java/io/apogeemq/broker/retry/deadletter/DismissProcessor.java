@@ -7,6 +7,7 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.Dismissal;
@@ -38,7 +39,7 @@ final class DismissProcessor implements RequestProcessor {
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
-        String group = ConsumerGroupHeader.read(request.fields()).consumerGroup();
+        String group = request.fields().as(ConsumerGroupHeader.class).consumerGroup();
         byte[] body = request.bodyBytes();
         if (body.length > MAX_BODY_BYTES) {
             throw RequestRefused.invalid(
@@ -48,7 +49,7 @@ final class DismissProcessor implements RequestProcessor {
                             + MAX_BODY_BYTES
                             + ": name fewer messages at once");
         }
-        Dismissal asked = Dismissal.fromJson(body);
+        Dismissal asked = WireJson.read(body, Dismissal.class);
         state.confirmations().requireReplicas();
 
         String topic = GroupName.deadLetterTopic(group);

@@ -8,7 +8,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.JsonValue;
@@ -55,20 +55,7 @@ public final class LetterTable implements StateTable {
     private static final String LAST_REDRIVE = "/redrive"; // a key that is no topic
 
     /** @param logOffset the row was created, and all copies of its redriven letters were stored, below this offset */
-    private record Row(LetterStates states, long logOffset) implements JsonBody {
-        static Row read(JsonObject in) {
-            return new Row(
-                    LetterStates.parse(in.requireString("states")), in.requireLong("logOffset"));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("logOffset", logOffset)
-                    .member("states", states.toString())
-                    .endObject();
-        }
-    }
+    private record Row(LetterStates states, long logOffset) implements BoundBody {}
 
     private final StateJournal journal;
     private final MessageStore store;
@@ -268,7 +255,7 @@ public final class LetterTable implements StateTable {
         Map<String, Row> restored =
                 new ConcurrentHashMap<>(
                         snapshot.objectOrEmpty("topics")
-                                .toMap(JsonValue::asString, it -> Row.read(it.asObject())));
+                                .toMap(JsonValue::asString, it -> it.asObject().as(Row.class)));
         lastRedrive = snapshot.longOr("lastRedrive", 0);
         rows = restored;
         ranges = restored.values().stream().mapToInt(row -> row.states().size()).sum();

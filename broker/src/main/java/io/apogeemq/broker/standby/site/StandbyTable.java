@@ -2,7 +2,8 @@ package io.apogeemq.broker.standby.site;
 
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateTable;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
@@ -25,26 +26,13 @@ final class StandbyTable implements StateTable {
      * @param nameServers of its site; a standby of an earlier release names none
      * @param master the address of its master; empty if it is given up
      */
-    record Row(long rank, boolean isExpected, List<String> nameServers, String master)
-            implements JsonBody {
-        static Row read(JsonObject in) {
-            return new Row(
-                    in.requireLong("rank"),
-                    in.booleanOr("expected", true),
-                    in.arrayOrEmpty("nameServers").toStrings(),
-                    in.stringOr("master", ""));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("rank", rank)
-                    .member("expected", isExpected)
-                    .strings("nameServers", nameServers)
-                    .member("master", master)
-                    .endObject();
-        }
-    }
+    @Wire.InOrder
+    record Row(
+            long rank,
+            @Wire.Name("expected") @Wire.Default(flag = true) boolean isExpected,
+            List<String> nameServers,
+            @Wire.Default String master)
+            implements BoundBody {}
 
     private volatile Row row = NONE;
 
@@ -68,7 +56,7 @@ final class StandbyTable implements StateTable {
 
     @Override
     public void apply(List<StateEntry> entries, long endOffset) {
-        entries.forEach(entry -> row = Row.read(WireJson.object(entry.value())));
+        entries.forEach(entry -> row = WireJson.object(entry.value()).as(Row.class));
     }
 
     @Override
@@ -79,7 +67,7 @@ final class StandbyTable implements StateTable {
 
     @Override
     public void restore(JsonObject snapshot) {
-        row = Row.read(snapshot.requireObject(KEY));
+        row = snapshot.requireObject(KEY).as(Row.class);
     }
 
     @Override

@@ -92,7 +92,7 @@ public final class BackupProcessor {
 
     /** Handles READ_BACKUP_TABLES. */
     public void readTables(RemotingCommand request, Reply reply) {
-        var range = BackupRangeRequestHeader.read(request.fields());
+        var range = request.fields().as(BackupRangeRequestHeader.class);
         byte[] all = session(range).tables;
         requireWithin(range, all.length);
         int from = Math.toIntExact(range.from());
@@ -101,7 +101,7 @@ public final class BackupProcessor {
 
     /** Handles READ_BACKUP_LOG. */
     public void readLog(RemotingCommand request, Reply reply) {
-        var range = BackupRangeRequestHeader.read(request.fields());
+        var range = request.fields().as(BackupRangeRequestHeader.class);
         requireWithin(range, session(range).logEnd);
         awaitRepair(range.from(), range.from() + partBytes(range) - 1);
         try (MappedSlice slice =
@@ -124,7 +124,7 @@ public final class BackupProcessor {
 
     /** Handles MARK_BACKUP_LOG. */
     public void markLog(RemotingCommand request, Reply reply) {
-        var range = BackupRangeRequestHeader.read(request.fields());
+        var range = request.fields().as(BackupRangeRequestHeader.class);
         requireWithin(range, session(range).logEnd);
         RecordMark last = store.replicaLog().lastRecord(range.to()).orElse(new RecordMark(0, 0, 0));
         if (range.from() < store.replicaLog().firstOffset()) {

@@ -82,7 +82,7 @@ final class HoldingsProcessor {
     }
 
     void queues(RemotingCommand request, Reply reply) {
-        var asked = PendingWorkRequestHeader.read(request.fields());
+        var asked = request.fields().as(PendingWorkRequestHeader.class);
         // For earlier releases of mqadmin.
         long waiting =
                 asked.timersFrom() < 0

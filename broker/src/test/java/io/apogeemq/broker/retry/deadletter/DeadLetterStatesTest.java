@@ -12,6 +12,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.Dismissal;
@@ -210,10 +211,11 @@ class DeadLetterStatesTest {
         }
         broker.awaitVisible(TOPIC, 0, 70);
 
-        Dismissal first = Dismissal.fromJson(request(Dismissal.of(key("large"))).body());
+        Dismissal first =
+                WireJson.read(request(Dismissal.of(key("large"))).body(), Dismissal.class);
         broker.send(TOPIC, 0, "KEYS\1large\2");
         broker.awaitVisible(TOPIC, 0, 71);
-        Dismissal second = Dismissal.fromJson(request(first).body());
+        Dismissal second = WireJson.read(request(first).body(), Dismissal.class);
 
         assertFalse(first.isComplete());
         assertEquals(new Dismissal(key("large"), 70, 70, 70), second);
@@ -279,7 +281,7 @@ class DeadLetterStatesTest {
     private long dismiss(DeadLetterFilter filter) {
         Answer answer = request(Dismissal.of(filter));
         assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
-        return Dismissal.fromJson(answer.body()).dismissed();
+        return WireJson.read(answer.body(), Dismissal.class).dismissed();
     }
 
     private Answer request(Dismissal dismissal) {

@@ -121,7 +121,7 @@ public final class BackupFolder {
     }
 
     BackupTables tables(Manifest backup) throws IOException {
-        return BackupTables.read(unpack(packedTables(backup)));
+        return unpack(packedTables(backup)).as(BackupTables.class);
     }
 
     byte[] packedTables(Manifest backup) throws IOException {

@@ -41,8 +41,9 @@ final class BackupSession {
         this.broker = broker;
         this.bytesPerSecond = bytesPerSecond;
         this.begun =
-                BeginBackupResponseHeader.read(
-                        call(RequestCode.BEGIN_BACKUP, CommandHeader.EMPTY).fields());
+                call(RequestCode.BEGIN_BACKUP, CommandHeader.EMPTY)
+                        .fields()
+                        .as(BeginBackupResponseHeader.class);
     }
 
     long millis() {
@@ -73,8 +74,9 @@ final class BackupSession {
 
     /** End and checksum of the last record that ends at or before {@code to}. */
     BackupRangeResponseHeader lastRecord(long from, long to) throws IOException {
-        return BackupRangeResponseHeader.read(
-                call(RequestCode.MARK_BACKUP_LOG, range(from, to)).fields());
+        return call(RequestCode.MARK_BACKUP_LOG, range(from, to))
+                .fields()
+                .as(BackupRangeResponseHeader.class);
     }
 
     boolean has(Chunk chunk) throws IOException {
@@ -106,7 +108,7 @@ final class BackupSession {
             Response response = call(code, range(at, to));
             var received = BackupRangeResponseHeader.of(at, response.body());
             if (received.to() == at
-                    || !received.equals(BackupRangeResponseHeader.read(response.fields()))) {
+                    || !received.equals(response.fields().as(BackupRangeResponseHeader.class))) {
                 throw new IOException(
                         "the bytes at offset '" + at + "' were damaged on the network");
             }

@@ -7,8 +7,8 @@ import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.admin.BrokerStatsData;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,13 +101,13 @@ public final class StatsAll {
 
     private record Row(
             String topic,
-            String group, // empty: no consumers
-            long behind,
+            @Wire.Sparse String group, // empty: no consumers
+            @Wire.Name("accumulation") long behind,
             double inTps,
             double outTps,
-            long inDay,
-            long outDay)
-            implements JsonBody {
+            @Wire.Name("inMessages24Hours") long inDay,
+            @Wire.Name("outMessages24Hours") long outDay)
+            implements BoundBody {
 
         void addTo(TextTable table) {
             table.row(
@@ -118,19 +118,6 @@ public final class StatsAll {
                     group.isEmpty() ? "" : String.format(Locale.ROOT, "%.2f", outTps),
                     inDay,
                     group.isEmpty() ? "NO_CONSUMER" : outDay);
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("accumulation", behind)
-                    .memberUnlessEmpty("group", group)
-                    .member("inMessages24Hours", inDay)
-                    .member("inTps", inTps)
-                    .member("outMessages24Hours", outDay)
-                    .member("outTps", outTps)
-                    .member("topic", topic)
-                    .endObject();
         }
     }
 }

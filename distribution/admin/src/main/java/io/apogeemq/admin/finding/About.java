@@ -1,15 +1,20 @@
 package io.apogeemq.admin.finding;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 
 /**
  * What a finding concerns, for links. A part that does not apply is empty.
  *
  * @param address of a broker if there is a broker name, else of a NameServer or a controller
  */
-public record About(String group, String topic, String brokerName, String address)
-        implements JsonBody {
+@Wire.InOrder
+public record About(
+        @Wire.Sparse String group,
+        @Wire.Sparse String topic,
+        @Wire.Sparse String brokerName,
+        @Wire.Sparse String address)
+        implements BoundBody {
     public static final About CLUSTER = new About("", "", "", "");
 
     public static About group(String group) {
@@ -30,15 +35,5 @@ public record About(String group, String topic, String brokerName, String addres
 
     public About onBroker(String brokerName, String address) {
         return new About(group, topic, brokerName, address);
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .memberUnlessEmpty("group", group)
-                .memberUnlessEmpty("topic", topic)
-                .memberUnlessEmpty("brokerName", brokerName)
-                .memberUnlessEmpty("address", address)
-                .endObject();
     }
 }

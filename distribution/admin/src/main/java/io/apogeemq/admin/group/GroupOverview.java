@@ -2,7 +2,9 @@ package io.apogeemq.admin.group;
 
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.common.group.ConsumeType;
+import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.ReleaseName;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
@@ -17,7 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The lag of all groups. */
-record GroupOverview(List<Row> rows) implements JsonBody {
+record GroupOverview(@Wire.Name("groups") List<Row> rows) implements BoundBody {
     GroupOverview {
         rows = List.copyOf(rows);
     }
@@ -126,10 +128,5 @@ record GroupOverview(List<Row> rows) implements JsonBody {
                     row.isPaused() ? "PAUSED" : "");
         }
         table.print(out);
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().objects("groups", rows).endObject();
     }
 }

@@ -1,7 +1,6 @@
 package io.apogeemq.admin.growth;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -12,7 +11,7 @@ import java.util.stream.Stream;
  * @param goal for example "move topic 'orders' from broker-a to broker-b"
  * @param effects what producers and consumers will notice
  */
-public record Plan(String goal, List<String> steps, List<String> effects) implements JsonBody {
+public record Plan(String goal, List<String> steps, List<String> effects) implements BoundBody {
 
     public Plan {
         steps = List.copyOf(steps);
@@ -33,14 +32,5 @@ public record Plan(String goal, List<String> steps, List<String> effects) implem
         lines.add("Clients will notice:");
         effects.forEach(effect -> lines.add("  - " + effect));
         return lines;
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .strings("effects", effects)
-                .member("goal", goal)
-                .strings("steps", steps)
-                .endObject();
     }
 }

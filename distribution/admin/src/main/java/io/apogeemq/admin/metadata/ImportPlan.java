@@ -2,8 +2,7 @@ package io.apogeemq.admin.metadata;
 
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,18 +38,7 @@ final class ImportPlan {
      * @param details the queues of a new topic, or the settings that change
      */
     record Change(String broker, String action, String kind, String name, String details)
-            implements JsonBody {
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("action", action)
-                    .member("broker", broker)
-                    .member("details", details)
-                    .member("kind", kind)
-                    .member("name", name)
-                    .endObject();
-        }
-    }
+            implements BoundBody {}
 
     ImportPlan(Metadata wanted, Map<String, Metadata> present) {
         this.present = present;

@@ -6,8 +6,7 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.client.admin.Topics;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.util.ArrayList;
@@ -79,14 +78,6 @@ public final class TopicList {
         return clusters.stream().map(cluster -> new Row(cluster, topic, groups)).toList();
     }
 
-    private record Row(String cluster, String topic, SortedSet<String> groups) implements JsonBody {
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("cluster", cluster)
-                    .strings("groups", groups)
-                    .member("topic", topic)
-                    .endObject();
-        }
-    }
+    private record Row(String cluster, String topic, SortedSet<String> groups)
+            implements BoundBody {}
 }

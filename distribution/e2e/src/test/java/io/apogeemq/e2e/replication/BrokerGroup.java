@@ -25,6 +25,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.RegisterToControllerRequestHeader;
@@ -217,7 +218,7 @@ public final class BrokerGroup implements AutoCloseable {
         return call(
                 controllers,
                 RemotingCommand.request(RequestCode.GET_STORE_HISTORY, header),
-                answer -> StoreHistoryHeader.read(answer.fields()).confirmedOffset());
+                answer -> answer.fields().as(StoreHistoryHeader.class).confirmedOffset());
     }
 
     public void stopController() {
@@ -270,7 +271,7 @@ public final class BrokerGroup implements AutoCloseable {
                 broker,
                 RequestCode.GET_BROKER_RUNTIME_INFO,
                 CommandHeader.EMPTY,
-                answer -> KvTable.fromJson(answer.bodyBytes()).table());
+                answer -> WireJson.read(answer.bodyBytes(), KvTable.class).table());
     }
 
     /** Waits until the controller could elect the only slave of this master. */
@@ -413,7 +414,9 @@ public final class BrokerGroup implements AutoCloseable {
                                 .filter(it -> it.code() == ResponseCode.SUCCESS)
                                 .map(
                                         it ->
-                                                LockBatchResponseBody.fromJson(it.bodyBytes())
+                                                WireJson.read(
+                                                                it.bodyBytes(),
+                                                                LockBatchResponseBody.class)
                                                         .lockOkMqSet())
                                 .map(held -> held.stream().map(MessageQueue::queueId).toList()));
     }

@@ -15,6 +15,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
@@ -159,7 +160,8 @@ class TopicMoveTest extends TwoBrokerFixture {
                         .call(cluster.master("a"), request, Deadline.LONG)
                         .join();
         try {
-            return List.copyOf(LockBatchResponseBody.fromJson(answer.bodyBytes()).lockOkMqSet());
+            return List.copyOf(
+                    WireJson.read(answer.bodyBytes(), LockBatchResponseBody.class).lockOkMqSet());
         } finally {
             answer.release();
         }

@@ -3,9 +3,7 @@ package io.apogeemq.namesrv.controller.model;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.Optional;
 
 /**
@@ -15,7 +13,7 @@ import java.util.Optional;
  * @param remark why it was refused; empty if it was not
  * @param group the broker group after the command; empty if there is none
  */
-public record Answer(int code, String remark, Optional<BrokerGroup> group) implements JsonBody {
+public record Answer(int code, String remark, Optional<BrokerGroup> group) implements BoundBody {
     public Answer {
         requireNonNull(remark, "remark");
         requireNonNull(group, "group");
@@ -23,19 +21,5 @@ public record Answer(int code, String remark, Optional<BrokerGroup> group) imple
 
     public boolean isSuccess() {
         return code == ResponseCode.SUCCESS;
-    }
-
-    public static Answer read(JsonObject in) {
-        return new Answer(
-                in.requireInt("code"),
-                in.requireString("remark"),
-                in.optional("group", BrokerGroup::read));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().member("code", code);
-        group.ifPresent(it -> out.member("group", it));
-        out.member("remark", remark).endObject();
     }
 }

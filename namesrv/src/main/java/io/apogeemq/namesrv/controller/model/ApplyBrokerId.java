@@ -2,9 +2,9 @@ package io.apogeemq.namesrv.controller.model;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.Optional;
 
 /**
@@ -14,8 +14,9 @@ import java.util.Optional;
  * <p>Before the first election any free id will do: so brokers get their ids back from a controller
  * that has lost its data.
  */
+@Wire.Tag(ApplyBrokerId.TYPE)
 public record ApplyBrokerId(String cluster, String brokerName, long id, String checkCode)
-        implements Command {
+        implements Command, BoundBody {
     static final String TYPE = "applyBrokerId";
 
     /** Bounds of the state, far above any real cluster. */
@@ -72,24 +73,5 @@ public record ApplyBrokerId(String cluster, String brokerName, long id, String c
     private static Decision refused(
             ControllerState state, Optional<BrokerGroup> group, String remark) {
         return Decision.refused(state, ResponseCode.CONTROLLER_BROKER_ID_INVALID, group, remark);
-    }
-
-    static ApplyBrokerId read(JsonObject in) {
-        return new ApplyBrokerId(
-                in.requireString("cluster"),
-                in.requireString("brokerName"),
-                in.requireLong("id"),
-                in.requireString("checkCode"));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("brokerName", brokerName)
-                .member("checkCode", checkCode)
-                .member("cluster", cluster)
-                .member("id", id)
-                .member("type", TYPE)
-                .endObject();
     }
 }

@@ -2,10 +2,9 @@ package io.apogeemq.namesrv.controller.model;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -18,6 +17,7 @@ import java.util.TreeSet;
  * <p>The present set is granted too. That fences earlier requests whose outcome the master has not
  * learned.
  */
+@Wire.Tag(ChangeInSyncSet.TYPE)
 public record ChangeInSyncSet(
         String brokerName,
         long master,
@@ -25,7 +25,7 @@ public record ChangeInSyncSet(
         SortedSet<Long> wanted,
         int inSyncEpoch, // of the set that the master knows
         SortedSet<Long> live)
-        implements Command {
+        implements Command, BoundBody {
     static final String TYPE = "changeInSyncSet";
 
     public ChangeInSyncSet {
@@ -91,32 +91,5 @@ public record ChangeInSyncSet(
 
     private Decision refused(ControllerState state, int code, String remark) {
         return Decision.refused(state, code, state.group(brokerName), remark);
-    }
-
-    static ChangeInSyncSet read(JsonObject in) {
-        return new ChangeInSyncSet(
-                in.requireString("brokerName"),
-                in.requireLong("master"),
-                in.requireInt("epoch"),
-                ids(in, "wanted"),
-                in.requireInt("inSyncEpoch"),
-                ids(in, "live"));
-    }
-
-    static SortedSet<Long> ids(JsonObject in, String name) {
-        return new TreeSet<>(in.arrayOrEmpty(name).toList(JsonValue::asLong));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("brokerName", brokerName)
-                .member("epoch", epoch)
-                .member("inSyncEpoch", inSyncEpoch)
-                .integers("live", live)
-                .member("master", master)
-                .member("type", TYPE)
-                .integers("wanted", wanted)
-                .endObject();
     }
 }

@@ -19,11 +19,11 @@ public sealed interface Command extends JsonBody
     static Command read(JsonObject in) {
         String type = in.requireString("type");
         return switch (type) {
-            case ApplyBrokerId.TYPE -> ApplyBrokerId.read(in);
-            case RegisterBroker.TYPE -> RegisterBroker.read(in);
-            case ChangeInSyncSet.TYPE -> ChangeInSyncSet.read(in);
-            case ElectMaster.TYPE -> ElectMaster.read(in);
-            case RemoveBrokers.TYPE -> RemoveBrokers.read(in);
+            case ApplyBrokerId.TYPE -> in.as(ApplyBrokerId.class);
+            case RegisterBroker.TYPE -> in.as(RegisterBroker.class);
+            case ChangeInSyncSet.TYPE -> in.as(ChangeInSyncSet.class);
+            case ElectMaster.TYPE -> in.as(ElectMaster.class);
+            case RemoveBrokers.TYPE -> in.as(RemoveBrokers.class);
             default ->
                     throw new IllegalStateException(
                             "command '"

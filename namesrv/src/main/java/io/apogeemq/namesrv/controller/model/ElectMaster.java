@@ -3,9 +3,9 @@ package io.apogeemq.namesrv.controller.model;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.namesrv.controller.model.LiveMember.Condition;
+import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,14 +28,15 @@ import java.util.TreeSet;
  * @param cause why the controller itself has chosen the wanted broker; else {@link
  *     ElectionReason#OPERATOR}
  */
+@Wire.Tag(ElectMaster.TYPE)
 public record ElectMaster(
         String brokerName,
         long wanted,
         boolean allowsUnclean,
         List<LiveMember> live,
         SortedSet<Long> stopped,
-        ElectionReason cause)
-        implements Command {
+        @Wire.Default(text = "OPERATOR") ElectionReason cause)
+        implements Command, BoundBody {
     static final String TYPE = "electMaster";
 
     /** Epochs above are not believed: they would leave no room for new ones. */
@@ -209,28 +210,5 @@ public record ElectMaster(
                 + brokerName
                 + "' can lead; start one of them. If they are lost, remove them with"
                 + " cleanBrokerMetadata and choose another broker with electMaster";
-    }
-
-    static ElectMaster read(JsonObject in) {
-        return new ElectMaster(
-                in.requireString("brokerName"),
-                in.requireLong("wanted"),
-                in.booleanOr("allowsUnclean", false),
-                in.arrayOrEmpty("live").toObjects(LiveMember::read),
-                ChangeInSyncSet.ids(in, "stopped"),
-                ElectionReason.named(in.stringOr("cause", ElectionReason.OPERATOR.name())));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("allowsUnclean", allowsUnclean)
-                .member("brokerName", brokerName)
-                .member("cause", cause.wireName())
-                .objects("live", live)
-                .integers("stopped", stopped)
-                .member("type", TYPE)
-                .member("wanted", wanted)
-                .endObject();
     }
 }

@@ -2,9 +2,7 @@ package io.apogeemq.namesrv.controller.model;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.BoundBody;
 
 /**
  * What a live member said last about its log.
@@ -21,7 +19,7 @@ public record LiveMember(
         int priority,
         Condition condition,
         boolean waitsForInSyncSet)
-        implements JsonBody {
+        implements BoundBody {
 
     /** Whether a member can lead. */
     public enum Condition {
@@ -38,27 +36,5 @@ public record LiveMember(
 
     public LiveMember with(Condition other) {
         return new LiveMember(id, epoch, maxOffset, priority, other, waitsForInSyncSet);
-    }
-
-    static LiveMember read(JsonObject in) {
-        return new LiveMember(
-                in.requireLong("id"),
-                in.requireInt("epoch"),
-                in.requireLong("maxOffset"),
-                in.requireInt("priority"),
-                Condition.valueOf(in.requireString("condition")),
-                in.booleanOr("waitsForInSyncSet", false));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("condition", condition.name())
-                .member("epoch", epoch)
-                .member("id", id)
-                .member("maxOffset", maxOffset)
-                .member("priority", priority)
-                .member("waitsForInSyncSet", waitsForInSyncSet)
-                .endObject();
     }
 }

@@ -2,17 +2,19 @@ package io.apogeemq.namesrv.controller.model;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.Optional;
 
 /**
  * A broker process with an id has started and tells its address. If it was the master it is not any
  * more: another member may have more of the log by now, so there has to be an election.
  */
-public record RegisterBroker(String brokerName, long id, String address, long generation)
-        implements Command {
+@Wire.Tag(RegisterBroker.TYPE)
+public record RegisterBroker(
+        String brokerName, long id, String address, @Wire.Default long generation)
+        implements Command, BoundBody {
     static final String TYPE = "registerBroker";
 
     public RegisterBroker {
@@ -37,24 +39,5 @@ public record RegisterBroker(String brokerName, long id, String address, long ge
         }
         BrokerGroup group = known.get().withMember(id, member.registered(address, generation));
         return Decision.granted(state, group.master() == id ? group.withoutMaster() : group);
-    }
-
-    static RegisterBroker read(JsonObject in) {
-        return new RegisterBroker(
-                in.requireString("brokerName"),
-                in.requireLong("id"),
-                in.requireString("address"),
-                in.longOr("generation", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("address", address)
-                .member("brokerName", brokerName)
-                .member("generation", generation)
-                .member("id", id)
-                .member("type", TYPE)
-                .endObject();
     }
 }

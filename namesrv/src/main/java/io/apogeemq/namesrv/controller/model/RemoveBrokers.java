@@ -2,9 +2,9 @@ package io.apogeemq.namesrv.controller.model;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.code.ResponseCode;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -17,8 +17,9 @@ import java.util.TreeSet;
  * @param ids empty: all members
  * @param live members that are alive; refused if one of them would be removed
  */
+@Wire.Tag(RemoveBrokers.TYPE)
 public record RemoveBrokers(String brokerName, SortedSet<Long> ids, SortedSet<Long> live)
-        implements Command {
+        implements Command, BoundBody {
     static final String TYPE = "removeBrokers";
 
     public RemoveBrokers {
@@ -63,22 +64,5 @@ public record RemoveBrokers(String brokerName, SortedSet<Long> ids, SortedSet<Lo
                 ResponseCode.CONTROLLER_INVALID_CLEAN_BROKER_METADATA,
                 state.group(brokerName),
                 remark);
-    }
-
-    static RemoveBrokers read(JsonObject in) {
-        return new RemoveBrokers(
-                in.requireString("brokerName"),
-                ChangeInSyncSet.ids(in, "ids"),
-                ChangeInSyncSet.ids(in, "live"));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("brokerName", brokerName)
-                .integers("ids", ids)
-                .integers("live", live)
-                .member("type", TYPE)
-                .endObject();
     }
 }

@@ -1,14 +1,14 @@
 package io.apogeemq.namesrv.controller.raft;
 
+import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,10 +28,10 @@ record PeerStatus(
         String group,
         String id,
         String origin,
-        boolean isNewcomer,
+        @Wire.Name("newcomer") boolean isNewcomer,
         Map<String, String> members,
         Map<String, String> listed)
-        implements JsonBody {
+        implements BoundBody {
 
     /** A controller of an older release: it runs, but does not know the request. */
     static final PeerStatus UNSUPPORTED = new PeerStatus("", "", "", true, Map.of(), Map.of());
@@ -74,17 +74,5 @@ record PeerStatus(
         } finally {
             response.release();
         }
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("group", group)
-                .member("id", id)
-                .texts("listed", listed)
-                .texts("members", members)
-                .member("newcomer", isNewcomer)
-                .member("origin", origin)
-                .endObject();
     }
 }

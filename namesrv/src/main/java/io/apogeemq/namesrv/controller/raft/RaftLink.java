@@ -124,7 +124,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
 
     private void serveCall(RaftServer receiver, RemotingCommand request, Reply reply)
             throws IOException {
-        var header = RaftMessageRequestHeader.read(request.fields());
+        var header = request.fields().as(RaftMessageRequestHeader.class);
         RaftCall call;
         try {
             call = RaftCall.valueOf(header.call());

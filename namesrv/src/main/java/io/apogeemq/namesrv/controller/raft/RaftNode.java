@@ -265,7 +265,7 @@ public final class RaftNode implements Consensus {
         if (!reply.isSuccess()) {
             throw notLeader(String.valueOf(reply.getException()));
         }
-        return Answer.read(WireJson.object(reply.getMessage().getContent().toByteArray()));
+        return WireJson.object(reply.getMessage().getContent().toByteArray()).as(Answer.class);
     }
 
     @Override

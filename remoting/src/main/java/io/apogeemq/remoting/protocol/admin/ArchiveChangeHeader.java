@@ -1,15 +1,16 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
 
 /**
  * Header of CHANGE_ARCHIVE, a request that only ApogeeMQ has.
  *
  * @param folder as in {@link ArchiveStatus}; empty for {@link #RELEASE}
  */
-public record ArchiveChangeHeader(String action, String folder) implements CommandHeader {
+public record ArchiveChangeHeader(String action, @Wire.Default String folder)
+        implements BoundHeader {
 
     /** Create the topic of a folder, with its archived messages. A restored topic gets those that it lacks. */
     public static final String ADOPT = "adopt";
@@ -24,12 +25,6 @@ public record ArchiveChangeHeader(String action, String folder) implements Comma
     public static final String RELEASE = "release";
 
     public static ArchiveChangeHeader read(HeaderFields in) {
-        return new ArchiveChangeHeader(in.requireString("action"), in.stringOr("folder", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("action", action);
-        out.put("folder", folder);
+        return in.as(ArchiveChangeHeader.class);
     }
 }

@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
@@ -12,13 +12,14 @@ import java.util.List;
  * @param location empty if the broker has no archive
  * @param restored whether the store came from a backup, and only reads the archive
  */
+@Wire.InOrder
 public record ArchiveStatus(
-        String location,
+        @Wire.Default String location,
         boolean restored,
         List<String> problems,
         List<Topic> topics,
         List<Foreign> foreign)
-        implements JsonBody {
+        implements BoundBody {
 
     /**
      * What is archived of a topic.
@@ -30,17 +31,18 @@ public record ArchiveStatus(
      * @param objectsToDelete those that have expired, or all of a deleted topic. They can still be brought back
      * @param deleteInMillis about how long the oldest of those still waits
      */
+    @Wire.InOrder
     public record Topic(
             String topic,
-            String folder,
-            long objects,
-            long bytes,
-            long lastStoreTimestamp,
-            long waitingMessages,
-            long deletedMillis,
-            long objectsToDelete,
-            long deleteInMillis)
-            implements JsonBody {
+            @Wire.Default String folder,
+            @Wire.Default long objects,
+            @Wire.Default long bytes,
+            @Wire.Default long lastStoreTimestamp,
+            @Wire.Default long waitingMessages,
+            @Wire.Default long deletedMillis,
+            @Wire.Default long objectsToDelete,
+            @Wire.Default long deleteInMillis)
+            implements BoundBody {
 
         /** Without objects that wait for their deletion. */
         public Topic(
@@ -64,49 +66,17 @@ public record ArchiveStatus(
         }
 
         public static Topic read(JsonObject in) {
-            return new Topic(
-                    in.requireString("topic"),
-                    in.stringOr("folder", ""),
-                    in.longOr("objects", 0),
-                    in.longOr("bytes", 0),
-                    in.longOr("lastStoreTimestamp", 0),
-                    in.longOr("waitingMessages", 0),
-                    in.longOr("deletedMillis", 0),
-                    in.longOr("objectsToDelete", 0),
-                    in.longOr("deleteInMillis", 0));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("topic", topic)
-                    .member("folder", folder)
-                    .member("objects", objects)
-                    .member("bytes", bytes)
-                    .member("lastStoreTimestamp", lastStoreTimestamp)
-                    .member("waitingMessages", waitingMessages)
-                    .member("deletedMillis", deletedMillis)
-                    .member("objectsToDelete", objectsToDelete)
-                    .member("deleteInMillis", deleteInMillis)
-                    .endObject();
+            return in.as(Topic.class);
         }
     }
 
     /** Objects in one folder under the broker's name that belong to none of its topics. */
-    public record Foreign(String folder, long objects, long bytes) implements JsonBody {
+    @Wire.InOrder
+    public record Foreign(String folder, @Wire.Default long objects, @Wire.Default long bytes)
+            implements BoundBody {
 
         public static Foreign read(JsonObject in) {
-            return new Foreign(
-                    in.requireString("folder"), in.longOr("objects", 0), in.longOr("bytes", 0));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("folder", folder)
-                    .member("objects", objects)
-                    .member("bytes", bytes)
-                    .endObject();
+            return in.as(Foreign.class);
         }
     }
 
@@ -117,23 +87,6 @@ public record ArchiveStatus(
     }
 
     public static ArchiveStatus fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new ArchiveStatus(
-                in.stringOr("location", ""),
-                in.booleanOr("restored", false),
-                in.arrayOrEmpty("problems").toStrings(),
-                in.arrayOrEmpty("topics").toObjects(Topic::read),
-                in.arrayOrEmpty("foreign").toObjects(Foreign::read));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("location", location)
-                .member("restored", restored)
-                .strings("problems", problems)
-                .objects("topics", topics)
-                .objects("foreign", foreign)
-                .endObject();
+        return WireJson.read(body, ArchiveStatus.class);
     }
 }

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.Objects;
 
@@ -11,9 +10,10 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, "Others".
  */
+@Wire.Default
 public record BrokerStatsData(
         BrokerStatsItem statsMinute, BrokerStatsItem statsHour, BrokerStatsItem statsDay)
-        implements JsonBody {
+        implements BoundBody {
 
     public BrokerStatsData {
         Objects.requireNonNull(statsMinute, "statsMinute");
@@ -22,19 +22,6 @@ public record BrokerStatsData(
     }
 
     public static BrokerStatsData fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new BrokerStatsData(
-                BrokerStatsItem.read(in.objectOrEmpty("statsMinute")),
-                BrokerStatsItem.read(in.objectOrEmpty("statsHour")),
-                BrokerStatsItem.read(in.objectOrEmpty("statsDay")));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("statsDay", statsDay)
-                .member("statsHour", statsHour)
-                .member("statsMinute", statsMinute)
-                .endObject();
+        return WireJson.read(body, BrokerStatsData.class);
     }
 }

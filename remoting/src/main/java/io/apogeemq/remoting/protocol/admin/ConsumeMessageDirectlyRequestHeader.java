@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -12,13 +11,13 @@ import java.util.Objects;
  */
 public record ConsumeMessageDirectlyRequestHeader(
         String consumerGroup,
-        String clientId,
-        String msgId, // offset id
-        String brokerName,
-        String topic,
-        int topicSysFlag,
-        int groupSysFlag)
-        implements CommandHeader {
+        @Wire.Sparse String clientId,
+        @Wire.Sparse String msgId, // offset id
+        @Wire.Sparse String brokerName,
+        @Wire.Sparse String topic,
+        @Wire.Default int topicSysFlag,
+        @Wire.Default int groupSysFlag)
+        implements BoundHeader {
 
     public ConsumeMessageDirectlyRequestHeader {
         Objects.requireNonNull(consumerGroup, "consumerGroup");
@@ -26,27 +25,5 @@ public record ConsumeMessageDirectlyRequestHeader(
         Objects.requireNonNull(msgId, "msgId");
         Objects.requireNonNull(brokerName, "brokerName");
         Objects.requireNonNull(topic, "topic");
-    }
-
-    public static ConsumeMessageDirectlyRequestHeader read(HeaderFields in) {
-        return new ConsumeMessageDirectlyRequestHeader(
-                in.requireString("consumerGroup"),
-                in.stringOr("clientId", ""),
-                in.stringOr("msgId", ""),
-                in.stringOr("brokerName", ""),
-                in.stringOr("topic", ""),
-                in.intOr("topicSysFlag", 0),
-                in.intOr("groupSysFlag", 0));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("consumerGroup", consumerGroup);
-        out.putUnlessEmpty("clientId", clientId);
-        out.putUnlessEmpty("msgId", msgId);
-        out.putUnlessEmpty("brokerName", brokerName);
-        out.putUnlessEmpty("topic", topic);
-        out.put("topicSysFlag", topicSysFlag);
-        out.put("groupSysFlag", groupSysFlag);
     }
 }

@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.Objects;
@@ -14,12 +14,15 @@ import java.util.Objects;
  */
 public record ConsumeMessageDirectlyResult(
         boolean order,
-        boolean autoCommit,
-        String consumeResult, // CR_SUCCESS, CR_LATER, CR_ROLLBACK, CR_COMMIT, CR_THROW_EXCEPTION
+        @Wire.Default(flag = true) boolean autoCommit,
+        @WireEnum.Of(WireEnum.CONSUME_RESULT)
+                String
+                        consumeResult, // CR_SUCCESS, CR_LATER, CR_ROLLBACK, CR_COMMIT,
+                                       // CR_THROW_EXCEPTION
         // or CR_RETURN_NULL
-        String remark,
-        long spentTimeMillis) // "Mills" on the wire
-        implements JsonBody {
+        @Wire.Sparse String remark,
+        @Wire.Name("spentTimeMills") @Wire.Default long spentTimeMillis) // "Mills" on the wire
+        implements BoundBody {
 
     public ConsumeMessageDirectlyResult {
         Objects.requireNonNull(consumeResult, "consumeResult");
@@ -27,26 +30,10 @@ public record ConsumeMessageDirectlyResult(
     }
 
     public static ConsumeMessageDirectlyResult fromJson(byte[] body) {
-        return read(WireJson.object(body));
+        return WireJson.read(body, ConsumeMessageDirectlyResult.class);
     }
 
     public static ConsumeMessageDirectlyResult read(JsonObject in) {
-        return new ConsumeMessageDirectlyResult(
-                in.booleanOr("order", false),
-                in.booleanOr("autoCommit", true),
-                WireEnum.CONSUME_RESULT.nameOf(in.requireString("consumeResult")),
-                in.stringOr("remark", ""),
-                in.longOr("spentTimeMills", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("autoCommit", autoCommit)
-                .member("consumeResult", consumeResult)
-                .member("order", order)
-                .memberUnlessEmpty("remark", remark)
-                .member("spentTimeMills", spentTimeMillis)
-                .endObject();
+        return in.as(ConsumeMessageDirectlyResult.class);
     }
 }

@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import java.util.List;
@@ -16,13 +16,14 @@ import java.util.Optional;
  * @param subscription of the requested group, if it is online
  * @param filterNote why there is no subscription; may be empty
  */
+@Wire.Default
 public record ConsumeQueueEntries(
-        long minOffset,
-        long maxOffset,
-        List<Entry> entries,
-        Optional<SubscriptionData> subscription,
-        String filterNote)
-        implements JsonBody {
+        @Wire.Name("minQueueIndex") long minOffset,
+        @Wire.Name("maxQueueIndex") long maxOffset,
+        @Wire.Name("queueData") List<Entry> entries,
+        @Wire.Name("subscriptionData") Optional<SubscriptionData> subscription,
+        @Wire.Name("filterData") @Wire.Sparse String filterNote)
+        implements BoundBody {
 
     /** Maximum number of entries that a request may ask for. */
     public static final int MAX_ENTRIES = 10_000;
@@ -38,48 +39,19 @@ public record ConsumeQueueEntries(
      * @param note what is special about it; usually empty
      */
     public record Entry(
-            long physicalOffset, int recordBytes, long tagsCode, boolean matches, String note)
-            implements JsonBody {
+            @Wire.Name("physicOffset") long physicalOffset,
+            @Wire.Name("physicSize") int recordBytes,
+            @Wire.Default long tagsCode,
+            @Wire.Name("eval") boolean matches,
+            @Wire.Name("msg") @Wire.Sparse String note)
+            implements BoundBody {
 
         public static Entry read(JsonObject in) {
-            return new Entry(
-                    in.requireLong("physicOffset"),
-                    in.requireInt("physicSize"),
-                    in.longOr("tagsCode", 0),
-                    in.booleanOr("eval", false),
-                    in.stringOr("msg", ""));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("eval", matches)
-                    .memberUnlessEmpty("msg", note)
-                    .member("physicOffset", physicalOffset)
-                    .member("physicSize", recordBytes)
-                    .member("tagsCode", tagsCode)
-                    .endObject();
+            return in.as(Entry.class);
         }
     }
 
     public static ConsumeQueueEntries fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new ConsumeQueueEntries(
-                in.longOr("minQueueIndex", 0),
-                in.longOr("maxQueueIndex", 0),
-                in.arrayOrEmpty("queueData").toObjects(Entry::read),
-                in.optional("subscriptionData", SubscriptionData::read),
-                in.stringOr("filterData", ""));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .memberUnlessEmpty("filterData", filterNote)
-                .member("maxQueueIndex", maxOffset)
-                .member("minQueueIndex", minOffset)
-                .objects("queueData", entries);
-        subscription.ifPresent(data -> out.member("subscriptionData", data));
-        out.endObject();
+        return WireJson.read(body, ConsumeQueueEntries.class);
     }
 }

@@ -1,11 +1,10 @@
 package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.common.topic.MessageQueue;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
-import io.apogeemq.remoting.protocol.MessageQueueJson;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,8 +14,9 @@ import java.util.TreeMap;
  *
  * <p>Source: wire spec, requests-admin, "GET_CONSUME_STATS".
  */
-public record ConsumeStats(SortedMap<MessageQueue, QueueProgress> offsetTable, double consumeTps)
-        implements JsonBody {
+public record ConsumeStats(
+        SortedMap<MessageQueue, QueueProgress> offsetTable, @Wire.Default double consumeTps)
+        implements BoundBody {
 
     public ConsumeStats {
         offsetTable = Collections.unmodifiableSortedMap(new TreeMap<>(offsetTable));
@@ -28,21 +28,10 @@ public record ConsumeStats(SortedMap<MessageQueue, QueueProgress> offsetTable, d
     }
 
     public static ConsumeStats fromJson(byte[] body) {
-        return read(WireJson.object(body));
+        return WireJson.read(body, ConsumeStats.class);
     }
 
     public static ConsumeStats read(JsonObject in) {
-        return new ConsumeStats(
-                MessageQueueJson.readTable(
-                        in.objectOrEmpty("offsetTable"),
-                        value -> QueueProgress.read(value.asObject())),
-                in.doubleOr("consumeTps", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().member("consumeTps", consumeTps);
-        MessageQueueJson.writeTable(out, "offsetTable", offsetTable);
-        out.endObject();
+        return in.as(ConsumeStats.class);
     }
 }

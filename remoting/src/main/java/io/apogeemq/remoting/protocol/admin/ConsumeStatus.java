@@ -1,42 +1,25 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 
 /**
  * Speed of one topic inside a push consumer.
  *
  * <p>Source: wire spec, requests-admin, "GET_CONSUMER_RUNNING_INFO".
  */
+@Wire.Default
 public record ConsumeStatus(
-        double pullMillis,
-        double pullTps,
-        double consumeMillis,
-        double consumeOkTps,
-        double consumeFailedTps,
+        @Wire.Name("pullRT") double pullMillis,
+        @Wire.Name("pullTPS") double pullTps,
+        @Wire.Name("consumeRT") double consumeMillis,
+        @Wire.Name("consumeOKTPS") double consumeOkTps,
+        @Wire.Name("consumeFailedTPS") double consumeFailedTps,
         long consumeFailedMsgs)
-        implements JsonBody {
+        implements BoundBody {
 
     public static ConsumeStatus read(JsonObject in) {
-        return new ConsumeStatus(
-                in.doubleOr("pullRT", 0),
-                in.doubleOr("pullTPS", 0),
-                in.doubleOr("consumeRT", 0),
-                in.doubleOr("consumeOKTPS", 0),
-                in.doubleOr("consumeFailedTPS", 0),
-                in.longOr("consumeFailedMsgs", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("consumeFailedMsgs", consumeFailedMsgs)
-                .member("consumeFailedTPS", consumeFailedTps)
-                .member("consumeOKTPS", consumeOkTps)
-                .member("consumeRT", consumeMillis)
-                .member("pullRT", pullMillis)
-                .member("pullTPS", pullTps)
-                .endObject();
+        return in.as(ConsumeStatus.class);
     }
 }

@@ -1,12 +1,10 @@
 package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.common.topic.MessageQueue;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
 import io.apogeemq.remoting.json.WireJson;
-import io.apogeemq.remoting.protocol.MessageQueueJson;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import java.util.Collections;
 import java.util.List;
@@ -27,8 +25,8 @@ public record ConsumerRunningInfo(
         SortedMap<MessageQueue, PopProcessQueueInfo> mqPopTable,
         Map<String, ConsumeStatus> statusTable,
         Map<String, String> userConsumerInfo,
-        String jstack)
-        implements JsonBody {
+        @Wire.Sparse String jstack)
+        implements BoundBody {
 
     public ConsumerRunningInfo {
         properties = Map.copyOf(properties);
@@ -41,34 +39,10 @@ public record ConsumerRunningInfo(
     }
 
     public static ConsumerRunningInfo fromJson(byte[] body) {
-        return read(WireJson.object(body));
+        return WireJson.read(body, ConsumerRunningInfo.class);
     }
 
     public static ConsumerRunningInfo read(JsonObject in) {
-        return new ConsumerRunningInfo(
-                in.objectOrEmpty("properties").toTexts(),
-                in.arrayOrEmpty("subscriptionSet").toObjects(SubscriptionData::read),
-                MessageQueueJson.readTable(
-                        in.objectOrEmpty("mqTable"),
-                        value -> ProcessQueueInfo.read(value.asObject())),
-                MessageQueueJson.readTable(
-                        in.objectOrEmpty("mqPopTable"),
-                        value -> PopProcessQueueInfo.read(value.asObject())),
-                in.objectOrEmpty("statusTable")
-                        .toMap(JsonValue::asString, value -> ConsumeStatus.read(value.asObject())),
-                in.objectOrEmpty("userConsumerInfo").toTexts(),
-                in.stringOr("jstack", ""));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().memberUnlessEmpty("jstack", jstack);
-        MessageQueueJson.writeTable(out, "mqPopTable", mqPopTable);
-        MessageQueueJson.writeTable(out, "mqTable", mqTable);
-        out.texts("properties", properties)
-                .objectsByName("statusTable", statusTable)
-                .objects("subscriptionSet", subscriptionSet)
-                .texts("userConsumerInfo", userConsumerInfo)
-                .endObject();
+        return in.as(ConsumerRunningInfo.class);
     }
 }

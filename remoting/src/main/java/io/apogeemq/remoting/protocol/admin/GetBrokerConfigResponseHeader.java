@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,19 +9,11 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, "GET_BROKER_CONFIG".
  */
-public record GetBrokerConfigResponseHeader(String version) // data version as JSON text
-        implements CommandHeader {
+public record GetBrokerConfigResponseHeader(
+        @Wire.Sparse String version) // data version as JSON text
+        implements BoundHeader {
 
     public GetBrokerConfigResponseHeader {
         Objects.requireNonNull(version, "version");
-    }
-
-    public static GetBrokerConfigResponseHeader read(HeaderFields in) {
-        return new GetBrokerConfigResponseHeader(in.stringOr("version", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.putUnlessEmpty("version", version);
     }
 }

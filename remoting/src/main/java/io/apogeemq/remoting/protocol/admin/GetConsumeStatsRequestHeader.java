@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -11,26 +10,14 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-admin, "GET_CONSUME_STATS".
  */
 public record GetConsumeStatsRequestHeader(
-        String consumerGroup, String topic, String topicList) // joined with ';', 5.4 only
-        implements CommandHeader {
+        String consumerGroup,
+        @Wire.Sparse String topic,
+        @Wire.Sparse String topicList) // joined with ';', 5.4 only
+        implements BoundHeader {
 
     public GetConsumeStatsRequestHeader {
         Objects.requireNonNull(consumerGroup, "consumerGroup");
         Objects.requireNonNull(topic, "topic");
         Objects.requireNonNull(topicList, "topicList");
-    }
-
-    public static GetConsumeStatsRequestHeader read(HeaderFields in) {
-        return new GetConsumeStatsRequestHeader(
-                in.requireString("consumerGroup"),
-                in.stringOr("topic", ""),
-                in.stringOr("topicList", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("consumerGroup", consumerGroup);
-        out.putUnlessEmpty("topic", topic);
-        out.putUnlessEmpty("topicList", topicList);
     }
 }

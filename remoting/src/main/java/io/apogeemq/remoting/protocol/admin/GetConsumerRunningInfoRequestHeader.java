@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -11,24 +9,10 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-admin, "GET_CONSUMER_RUNNING_INFO".
  */
 public record GetConsumerRunningInfoRequestHeader(
-        String consumerGroup, String clientId, boolean jstackEnable) implements CommandHeader {
+        String consumerGroup, String clientId, boolean jstackEnable) implements BoundHeader {
 
     public GetConsumerRunningInfoRequestHeader {
         Objects.requireNonNull(consumerGroup, "consumerGroup");
         Objects.requireNonNull(clientId, "clientId");
-    }
-
-    public static GetConsumerRunningInfoRequestHeader read(HeaderFields in) {
-        return new GetConsumerRunningInfoRequestHeader(
-                in.requireString("consumerGroup"),
-                in.requireString("clientId"),
-                in.booleanOr("jstackEnable", false));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("consumerGroup", consumerGroup);
-        out.put("clientId", clientId);
-        out.put("jstackEnable", jstackEnable);
     }
 }

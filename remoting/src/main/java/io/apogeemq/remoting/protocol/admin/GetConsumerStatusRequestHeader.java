@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -12,26 +11,14 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-admin, "Others".
  */
 public record GetConsumerStatusRequestHeader(
-        String topic, String group, String clientId) // a client id; empty: all members
-        implements CommandHeader {
+        String topic,
+        String group,
+        @Wire.Name("clientAddr") @Wire.Sparse String clientId) // a client id; empty: all members
+        implements BoundHeader {
 
     public GetConsumerStatusRequestHeader {
         Objects.requireNonNull(topic, "topic");
         Objects.requireNonNull(group, "group");
         Objects.requireNonNull(clientId, "clientId");
-    }
-
-    public static GetConsumerStatusRequestHeader read(HeaderFields in) {
-        return new GetConsumerStatusRequestHeader(
-                in.requireString("topic"),
-                in.requireString("group"),
-                in.stringOr("clientAddr", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("topic", topic);
-        out.put("group", group);
-        out.putUnlessEmpty("clientAddr", clientId);
     }
 }

@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
 import java.util.Objects;
 
 /**
@@ -13,8 +13,8 @@ import java.util.Objects;
  * @param consumerGroup the group whose filter is tried on each entry; empty: none
  */
 public record QueryConsumeQueueRequestHeader(
-        String topic, int queueId, long index, int count, String consumerGroup)
-        implements CommandHeader {
+        String topic, int queueId, long index, int count, @Wire.Sparse String consumerGroup)
+        implements BoundHeader {
 
     public QueryConsumeQueueRequestHeader {
         Objects.requireNonNull(topic, "topic");
@@ -22,20 +22,6 @@ public record QueryConsumeQueueRequestHeader(
     }
 
     public static QueryConsumeQueueRequestHeader read(HeaderFields in) {
-        return new QueryConsumeQueueRequestHeader(
-                in.requireString("topic"),
-                in.requireInt("queueId"),
-                in.requireLong("index"),
-                in.requireInt("count"),
-                in.stringOr("consumerGroup", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("topic", topic);
-        out.put("queueId", queueId);
-        out.put("index", index);
-        out.put("count", count);
-        out.putUnlessEmpty("consumerGroup", consumerGroup);
+        return in.as(QueryConsumeQueueRequestHeader.class);
     }
 }

@@ -1,10 +1,9 @@
 package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.protocol.MessageQueueJson;
 import java.util.List;
 
 /**
@@ -16,35 +15,15 @@ import java.util.List;
  * @param delayMillis age of the first message that the group has not consumed; 0 if there is none
  */
 public record QueueTimeSpan(
-        MessageQueue queue,
-        long minTimestamp,
-        long maxTimestamp,
-        long consumeTimestamp,
-        long delayMillis)
-        implements JsonBody {
+        @Wire.Name("messageQueue") MessageQueue queue,
+        @Wire.Name("minTimeStamp") long minTimestamp,
+        @Wire.Name("maxTimeStamp") long maxTimestamp,
+        @Wire.Name("consumeTimeStamp") long consumeTimestamp,
+        @Wire.Name("delayTime") long delayMillis)
+        implements BoundBody {
 
     /** The body of the reply. */
     public static JsonBody body(List<QueueTimeSpan> spans) {
         return out -> out.beginObject().objects("consumeTimeSpanSet", spans).endObject();
-    }
-
-    public static QueueTimeSpan read(JsonObject in) {
-        return new QueueTimeSpan(
-                MessageQueueJson.read(in.requireObject("messageQueue")),
-                in.requireLong("minTimeStamp"),
-                in.requireLong("maxTimeStamp"),
-                in.requireLong("consumeTimeStamp"),
-                in.requireLong("delayTime"));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("consumeTimeStamp", consumeTimestamp)
-                .member("delayTime", delayMillis)
-                .member("maxTimeStamp", maxTimestamp)
-                .member("messageQueue", MessageQueueJson.body(queue))
-                .member("minTimeStamp", minTimestamp)
-                .endObject();
     }
 }

@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
 import java.util.Objects;
 
 /**
@@ -14,11 +14,11 @@ import java.util.Objects;
 public record ResetOffsetRequestHeader(
         String topic,
         String group,
-        int queueId, // -1: all queues
-        long offset, // with queueId only
-        long timestamp, // -1: to the end
-        boolean force)
-        implements CommandHeader {
+        @Wire.Default(-1) int queueId, // -1: all queues
+        @Wire.Default(-1) @Wire.Sparse long offset, // with queueId only
+        @Wire.Default(-1) long timestamp, // -1: to the end
+        @Wire.Name("isForce") boolean force)
+        implements BoundHeader {
 
     public ResetOffsetRequestHeader {
         Objects.requireNonNull(topic, "topic");
@@ -26,22 +26,6 @@ public record ResetOffsetRequestHeader(
     }
 
     public static ResetOffsetRequestHeader read(HeaderFields in) {
-        return new ResetOffsetRequestHeader(
-                in.requireString("topic"),
-                in.requireString("group"),
-                in.intOr("queueId", -1),
-                in.longOr("offset", -1),
-                in.longOr("timestamp", -1),
-                in.booleanOr("isForce", false));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("topic", topic);
-        out.put("group", group);
-        out.put("queueId", queueId);
-        out.putUnless("offset", offset, -1);
-        out.put("timestamp", timestamp);
-        out.put("isForce", force);
+        return in.as(ResetOffsetRequestHeader.class);
     }
 }

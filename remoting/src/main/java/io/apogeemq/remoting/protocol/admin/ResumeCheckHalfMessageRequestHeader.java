@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,22 +9,12 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, "RESUME_CHECK_HALF_MESSAGE".
  */
-public record ResumeCheckHalfMessageRequestHeader(String topic, String msgId) // offset id
-        implements CommandHeader {
+public record ResumeCheckHalfMessageRequestHeader(
+        @Wire.Sparse String topic, String msgId) // offset id
+        implements BoundHeader {
 
     public ResumeCheckHalfMessageRequestHeader {
         Objects.requireNonNull(topic, "topic");
         Objects.requireNonNull(msgId, "msgId");
-    }
-
-    public static ResumeCheckHalfMessageRequestHeader read(HeaderFields in) {
-        return new ResumeCheckHalfMessageRequestHeader(
-                in.stringOr("topic", ""), in.requireString("msgId"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.putUnlessEmpty("topic", topic);
-        out.put("msgId", msgId);
     }
 }

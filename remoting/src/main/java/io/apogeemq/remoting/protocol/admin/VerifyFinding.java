@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import java.util.Objects;
 
 /**
@@ -16,15 +16,16 @@ import java.util.Objects;
  * @param advice what to do
  * @param count number of affected bytes or entries
  */
+@Wire.Default
 public record VerifyFinding(
         String kind,
-        boolean damage,
+        @Wire.Default(flag = true) boolean damage,
         String place,
         String detail,
         String meaning,
         String advice,
-        long count)
-        implements JsonBody {
+        @Wire.Default(1) long count)
+        implements BoundBody {
 
     public VerifyFinding {
         Objects.requireNonNull(kind, "kind");
@@ -35,26 +36,6 @@ public record VerifyFinding(
     }
 
     public static VerifyFinding read(JsonObject in) {
-        return new VerifyFinding(
-                in.stringOr("kind", ""),
-                in.booleanOr("damage", true),
-                in.stringOr("place", ""),
-                in.stringOr("detail", ""),
-                in.stringOr("meaning", ""),
-                in.stringOr("advice", ""),
-                in.longOr("count", 1));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("advice", advice)
-                .member("count", count)
-                .member("damage", damage)
-                .member("detail", detail)
-                .member("kind", kind)
-                .member("meaning", meaning)
-                .member("place", place)
-                .endObject();
+        return in.as(VerifyFinding.class);
     }
 }

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -11,8 +10,9 @@ import java.util.Objects;
  * @param action {@link #START}, {@link #STATUS} or {@link #STOP}
  * @param bytesPerSecond maximum read rate; used by {@code start} only
  */
-public record VerifyStoreRequestHeader(String action, long bytesPerSecond)
-        implements CommandHeader {
+public record VerifyStoreRequestHeader(
+        String action, @Wire.Default(Long.MAX_VALUE / 2) long bytesPerSecond)
+        implements BoundHeader {
 
     /** Start a verification, replacing a running one. */
     public static final String START = "start";
@@ -25,16 +25,5 @@ public record VerifyStoreRequestHeader(String action, long bytesPerSecond)
 
     public VerifyStoreRequestHeader {
         Objects.requireNonNull(action, "action");
-    }
-
-    public static VerifyStoreRequestHeader read(HeaderFields in) {
-        return new VerifyStoreRequestHeader(
-                in.requireString("action"), in.longOr("bytesPerSecond", Long.MAX_VALUE / 2));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("action", action);
-        out.put("bytesPerSecond", bytesPerSecond);
     }
 }

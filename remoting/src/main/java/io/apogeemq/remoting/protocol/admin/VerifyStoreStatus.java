@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +13,7 @@ import java.util.Objects;
  *     reply to a start request: the number of the requested one
  * @param problem why it ended early; empty if it did not
  */
+@Wire.Default
 public record VerifyStoreStatus(
         long run,
         boolean running,
@@ -27,7 +27,7 @@ public record VerifyStoreStatus(
         long notes,
         String problem,
         List<VerifyFinding> findings)
-        implements JsonBody {
+        implements BoundBody {
 
     public VerifyStoreStatus {
         Objects.requireNonNull(problem, "problem");
@@ -35,37 +35,6 @@ public record VerifyStoreStatus(
     }
 
     public static VerifyStoreStatus fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new VerifyStoreStatus(
-                in.longOr("run", 0),
-                in.booleanOr("running", false),
-                in.booleanOr("complete", false),
-                in.longOr("beganMillis", 0),
-                in.longOr("endedMillis", 0),
-                in.longOr("logBytes", 0),
-                in.longOr("logBytesTotal", 0),
-                in.longOr("records", 0),
-                in.longOr("damages", 0),
-                in.longOr("notes", 0),
-                in.stringOr("problem", ""),
-                in.arrayOrEmpty("findings").toObjects(VerifyFinding::read));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("beganMillis", beganMillis)
-                .member("complete", complete)
-                .member("damages", damages)
-                .member("endedMillis", endedMillis)
-                .objects("findings", findings)
-                .member("logBytes", logBytes)
-                .member("logBytesTotal", logBytesTotal)
-                .member("notes", notes)
-                .member("problem", problem)
-                .member("records", records)
-                .member("run", run)
-                .member("running", running)
-                .endObject();
+        return WireJson.read(body, VerifyStoreStatus.class);
     }
 }

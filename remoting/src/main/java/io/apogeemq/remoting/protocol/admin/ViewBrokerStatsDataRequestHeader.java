@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.admin;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -11,21 +9,10 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-admin, "Others".
  */
 public record ViewBrokerStatsDataRequestHeader(String statsName, String statsKey)
-        implements CommandHeader {
+        implements BoundHeader {
 
     public ViewBrokerStatsDataRequestHeader {
         Objects.requireNonNull(statsName, "statsName");
         Objects.requireNonNull(statsKey, "statsKey");
-    }
-
-    public static ViewBrokerStatsDataRequestHeader read(HeaderFields in) {
-        return new ViewBrokerStatsDataRequestHeader(
-                in.requireString("statsName"), in.requireString("statsKey"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("statsName", statsName);
-        out.put("statsKey", statsKey);
     }
 }

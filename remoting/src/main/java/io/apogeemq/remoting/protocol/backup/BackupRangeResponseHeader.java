@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.backup;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.zip.CRC32;
 
 /**
@@ -11,22 +9,12 @@ import java.util.zip.CRC32;
  * @param to where these bytes end
  * @param crc32 of these bytes
  */
-public record BackupRangeResponseHeader(long to, int crc32) implements CommandHeader {
+public record BackupRangeResponseHeader(long to, int crc32) implements BoundHeader {
 
     /** For a body that begins at an offset. */
     public static BackupRangeResponseHeader of(long from, byte[] body) {
         CRC32 crc = new CRC32();
         crc.update(body);
         return new BackupRangeResponseHeader(from + body.length, (int) crc.getValue());
-    }
-
-    public static BackupRangeResponseHeader read(HeaderFields in) {
-        return new BackupRangeResponseHeader(in.requireLong("to"), in.requireInt("crc32"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("to", to);
-        out.put("crc32", crc32);
     }
 }

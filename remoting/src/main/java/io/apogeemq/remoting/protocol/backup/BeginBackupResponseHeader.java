@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.backup;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 
 /**
  * Header of the reply to BEGIN_BACKUP (30030).
@@ -14,25 +12,4 @@ import io.apogeemq.remoting.command.HeaderWriter;
  */
 public record BeginBackupResponseHeader(
         long session, long millis, long logStart, long logEnd, int logFileBytes, int tablesBytes)
-        implements CommandHeader {
-
-    public static BeginBackupResponseHeader read(HeaderFields in) {
-        return new BeginBackupResponseHeader(
-                in.requireLong("session"),
-                in.requireLong("millis"),
-                in.requireLong("logStart"),
-                in.requireLong("logEnd"),
-                in.requireInt("logFileBytes"),
-                in.requireInt("tablesBytes"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("session", session);
-        out.put("millis", millis);
-        out.put("logStart", logStart);
-        out.put("logEnd", logEnd);
-        out.put("logFileBytes", logFileBytes);
-        out.put("tablesBytes", tablesBytes);
-    }
-}
+        implements BoundHeader {}

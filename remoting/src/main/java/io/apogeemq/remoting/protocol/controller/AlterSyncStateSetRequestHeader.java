@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -12,23 +10,9 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-ha-controller, section 4.
  */
 public record AlterSyncStateSetRequestHeader(
-        String brokerName, long masterBrokerId, int masterEpoch) implements CommandHeader {
+        String brokerName, long masterBrokerId, int masterEpoch) implements BoundHeader {
 
     public AlterSyncStateSetRequestHeader {
         Objects.requireNonNull(brokerName, "brokerName");
-    }
-
-    public static AlterSyncStateSetRequestHeader read(HeaderFields in) {
-        return new AlterSyncStateSetRequestHeader(
-                in.requireString("brokerName"),
-                in.requireLong("masterBrokerId"),
-                in.requireInt("masterEpoch"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("brokerName", brokerName);
-        out.put("masterBrokerId", masterBrokerId);
-        out.put("masterEpoch", masterEpoch);
     }
 }

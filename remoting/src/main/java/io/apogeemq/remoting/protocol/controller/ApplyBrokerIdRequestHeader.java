@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -14,7 +12,7 @@ import java.util.Objects;
  */
 public record ApplyBrokerIdRequestHeader(
         String clusterName, String brokerName, long appliedBrokerId, String registerCheckCode)
-        implements CommandHeader {
+        implements BoundHeader {
     /** Ends the check code of a broker of ours that asks for the id which RocketMQ's broker has left in its store. */
     public static final String INHERITED = ";inherited";
 
@@ -22,21 +20,5 @@ public record ApplyBrokerIdRequestHeader(
         Objects.requireNonNull(clusterName, "clusterName");
         Objects.requireNonNull(brokerName, "brokerName");
         Objects.requireNonNull(registerCheckCode, "registerCheckCode");
-    }
-
-    public static ApplyBrokerIdRequestHeader read(HeaderFields in) {
-        return new ApplyBrokerIdRequestHeader(
-                in.requireString("clusterName"),
-                in.requireString("brokerName"),
-                in.requireLong("appliedBrokerId"),
-                in.requireString("registerCheckCode"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("clusterName", clusterName);
-        out.put("brokerName", brokerName);
-        out.put("appliedBrokerId", appliedBrokerId);
-        out.put("registerCheckCode", registerCheckCode);
     }
 }

@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -11,21 +9,10 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-namesrv, section 8, and requests-ha-controller, section 4.
  */
-public record BrokerNameHeader(String clusterName, String brokerName) implements CommandHeader {
+public record BrokerNameHeader(String clusterName, String brokerName) implements BoundHeader {
 
     public BrokerNameHeader {
         Objects.requireNonNull(clusterName, "clusterName");
         Objects.requireNonNull(brokerName, "brokerName");
-    }
-
-    public static BrokerNameHeader read(HeaderFields in) {
-        return new BrokerNameHeader(
-                in.requireString("clusterName"), in.requireString("brokerName"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("clusterName", clusterName);
-        out.put("brokerName", brokerName);
     }
 }

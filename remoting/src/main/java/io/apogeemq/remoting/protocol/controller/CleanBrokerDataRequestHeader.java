@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -13,31 +12,15 @@ import java.util.Objects;
  * @param brokerControllerIdsToClean ids separated by {@code ;}, empty for all
  */
 public record CleanBrokerDataRequestHeader(
-        String clusterName,
+        @Wire.Sparse String clusterName,
         String brokerName,
-        String brokerControllerIdsToClean,
+        @Wire.Sparse String brokerControllerIdsToClean,
         boolean isCleanLivingBroker)
-        implements CommandHeader {
+        implements BoundHeader {
 
     public CleanBrokerDataRequestHeader {
         Objects.requireNonNull(clusterName, "clusterName");
         Objects.requireNonNull(brokerName, "brokerName");
         Objects.requireNonNull(brokerControllerIdsToClean, "brokerControllerIdsToClean");
-    }
-
-    public static CleanBrokerDataRequestHeader read(HeaderFields in) {
-        return new CleanBrokerDataRequestHeader(
-                in.stringOr("clusterName", ""),
-                in.requireString("brokerName"),
-                in.stringOr("brokerControllerIdsToClean", ""),
-                in.booleanOr("isCleanLivingBroker", false));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.putUnlessEmpty("clusterName", clusterName);
-        out.put("brokerName", brokerName);
-        out.putUnlessEmpty("brokerControllerIdsToClean", brokerControllerIdsToClean);
-        out.put("isCleanLivingBroker", isCleanLivingBroker);
     }
 }

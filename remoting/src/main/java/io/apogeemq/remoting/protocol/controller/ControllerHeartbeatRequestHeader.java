@@ -3,13 +3,13 @@ package io.apogeemq.remoting.protocol.controller;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import java.math.BigInteger;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Header of BROKER_HEARTBEAT (904) to a controller. RocketMQ's brokers send it one-way and without the
@@ -61,7 +61,7 @@ public record ControllerHeartbeatRequestHeader(
 
     public static ControllerHeartbeatRequestHeader read(HeaderFields in) {
         return new ControllerHeartbeatRequestHeader(
-                BrokerHeartbeatRequestHeader.read(in),
+                in.as(BrokerHeartbeatRequestHeader.class),
                 condition(in.stringOr("condition", "")),
                 in.booleanOr("waitsForSyncStateSet", false),
                 room(in.stringOr("room", "")),
@@ -69,10 +69,7 @@ public record ControllerHeartbeatRequestHeader(
     }
 
     private static Room room(String name) {
-        return Stream.of(Room.values())
-                .filter(it -> it.name().equals(name))
-                .findAny()
-                .orElse(Room.TIGHT);
+        return WireEnum.constantOr(name, Room.TIGHT);
     }
 
     static Set<Long> ids(String separated) {
@@ -88,12 +85,7 @@ public record ControllerHeartbeatRequestHeader(
         if (name.isEmpty()) {
             return Condition.READY;
         }
-        for (Condition condition : Condition.values()) {
-            if (condition.name().equals(name)) {
-                return condition;
-            }
-        }
-        return Condition.RECOVERING;
+        return WireEnum.constantOr(name, Condition.RECOVERING);
     }
 
     @Override

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -11,20 +10,10 @@ import java.util.Objects;
  *
  * @param address {@code host:port}; empty for a removal
  */
-public record ControllerMemberRequestHeader(String id, String address) implements CommandHeader {
+public record ControllerMemberRequestHeader(String id, @Wire.Default String address)
+        implements BoundHeader {
     public ControllerMemberRequestHeader {
         Objects.requireNonNull(id, "id");
         Objects.requireNonNull(address, "address");
-    }
-
-    public static ControllerMemberRequestHeader read(HeaderFields in) {
-        return new ControllerMemberRequestHeader(
-                in.requireString("id"), in.stringOr("address", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("id", id);
-        out.put("address", address);
     }
 }

@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
 import java.util.Objects;
 
 /**
@@ -16,12 +16,12 @@ import java.util.Objects;
  */
 public record ControllerMetadataResponseHeader(
         String group,
-        String controllerLeaderId,
-        String controllerLeaderAddress,
+        @Wire.Sparse String controllerLeaderId,
+        @Wire.Sparse String controllerLeaderAddress,
         boolean isLeader,
         String peers,
-        long term)
-        implements CommandHeader {
+        @Wire.Sparse long term)
+        implements BoundHeader {
 
     public ControllerMetadataResponseHeader {
         Objects.requireNonNull(group, "group");
@@ -31,22 +31,6 @@ public record ControllerMetadataResponseHeader(
     }
 
     public static ControllerMetadataResponseHeader read(HeaderFields in) {
-        return new ControllerMetadataResponseHeader(
-                in.requireString("group"),
-                in.stringOr("controllerLeaderId", ""),
-                in.stringOr("controllerLeaderAddress", ""),
-                in.booleanOr("isLeader", false),
-                in.requireString("peers"),
-                in.longOr("term", 0));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("group", group);
-        out.putUnlessEmpty("controllerLeaderId", controllerLeaderId);
-        out.putUnlessEmpty("controllerLeaderAddress", controllerLeaderAddress);
-        out.put("isLeader", isLeader);
-        out.put("peers", peers);
-        out.putUnless("term", term, 0);
+        return in.as(ControllerMetadataResponseHeader.class);
     }
 }

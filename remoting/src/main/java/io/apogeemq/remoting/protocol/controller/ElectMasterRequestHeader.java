@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -13,8 +12,11 @@ import java.util.Objects;
  * @param designateElect whether this broker shall become master; else the best one does
  */
 public record ElectMasterRequestHeader(
-        String clusterName, String brokerName, long brokerId, boolean designateElect)
-        implements CommandHeader {
+        @Wire.Sparse String clusterName,
+        String brokerName,
+        @Wire.Default(NO_BROKER) @Wire.Sparse long brokerId,
+        boolean designateElect)
+        implements BoundHeader {
 
     /** No broker is named. */
     public static final long NO_BROKER = -1;
@@ -22,21 +24,5 @@ public record ElectMasterRequestHeader(
     public ElectMasterRequestHeader {
         Objects.requireNonNull(clusterName, "clusterName");
         Objects.requireNonNull(brokerName, "brokerName");
-    }
-
-    public static ElectMasterRequestHeader read(HeaderFields in) {
-        return new ElectMasterRequestHeader(
-                in.stringOr("clusterName", ""),
-                in.requireString("brokerName"),
-                in.longOr("brokerId", NO_BROKER),
-                in.booleanOr("designateElect", false));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.putUnlessEmpty("clusterName", clusterName);
-        out.put("brokerName", brokerName);
-        out.putUnless("brokerId", brokerId, NO_BROKER);
-        out.put("designateElect", designateElect);
     }
 }

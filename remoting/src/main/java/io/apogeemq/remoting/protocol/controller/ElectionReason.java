@@ -1,9 +1,9 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import java.util.Arrays;
+import io.apogeemq.remoting.json.WireEnum;
 
 /** Why a master was elected. Only ApogeeMQ's controller tells it, by the name of the constant. */
-public enum ElectionReason {
+public enum ElectionReason implements WireEnum.Renamed {
     UNKNOWN("the controller names no reason", false),
     FIRST("it won the first election of its replica set", true),
     MASTER_FAILED("the last master ended or was silent", true),
@@ -24,13 +24,11 @@ public enum ElectionReason {
 
     /** The reason with this name, or {@link #UNKNOWN}. */
     public static ElectionReason named(String name) {
-        return Arrays.stream(values())
-                .filter(it -> it.name().equals(name))
-                .findFirst()
-                .orElse(UNKNOWN);
+        return WireEnum.constantOr(name, UNKNOWN);
     }
 
     /** The name on the wire; empty for none. */
+    @Override
     public String wireName() {
         return this == UNKNOWN ? "" : name();
     }

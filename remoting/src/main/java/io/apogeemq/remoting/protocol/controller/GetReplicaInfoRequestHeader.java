@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,18 +8,9 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-ha-controller, section 4.
  */
-public record GetReplicaInfoRequestHeader(String brokerName) implements CommandHeader {
+public record GetReplicaInfoRequestHeader(String brokerName) implements BoundHeader {
 
     public GetReplicaInfoRequestHeader {
         Objects.requireNonNull(brokerName, "brokerName");
-    }
-
-    public static GetReplicaInfoRequestHeader read(HeaderFields in) {
-        return new GetReplicaInfoRequestHeader(in.requireString("brokerName"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("brokerName", brokerName);
     }
 }

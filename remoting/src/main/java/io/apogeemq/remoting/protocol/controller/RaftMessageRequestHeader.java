@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -13,24 +12,11 @@ import java.util.Objects;
  * @param isNewcomer whether the sender began without data and has not caught up yet
  * @param origin tells groups of one name apart; empty if the sender does not know it
  */
-public record RaftMessageRequestHeader(String call, boolean isNewcomer, String origin)
-        implements CommandHeader {
+public record RaftMessageRequestHeader(
+        String call, @Wire.Name("newcomer") boolean isNewcomer, @Wire.Default String origin)
+        implements BoundHeader {
     public RaftMessageRequestHeader {
         Objects.requireNonNull(call, "call");
         Objects.requireNonNull(origin, "origin");
-    }
-
-    public static RaftMessageRequestHeader read(HeaderFields in) {
-        return new RaftMessageRequestHeader(
-                in.requireString("call"),
-                in.booleanOr("newcomer", false),
-                in.stringOr("origin", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("call", call);
-        out.put("newcomer", isNewcomer);
-        out.put("origin", origin);
     }
 }

@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 
 /**
  * Header of the reply to GET_STORE_HISTORY (30040), which is asked with a {@link
@@ -13,21 +11,7 @@ import io.apogeemq.remoting.command.HeaderWriter;
  * @param confirmedOffset the same
  */
 public record StoreHistoryHeader(long generation, int epoch, long confirmedOffset)
-        implements CommandHeader {
+        implements BoundHeader {
     /** Nothing is known. */
     public static final StoreHistoryHeader NONE = new StoreHistoryHeader(0, 0, 0);
-
-    public static StoreHistoryHeader read(HeaderFields in) {
-        return new StoreHistoryHeader(
-                in.requireLong("generation"),
-                in.requireInt("epoch"),
-                in.requireLong("confirmedOffset"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("generation", generation);
-        out.put("epoch", epoch);
-        out.put("confirmedOffset", confirmedOffset);
-    }
 }

@@ -1,9 +1,8 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +13,7 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-ha-controller, section 4.
  */
-public record SyncStateData(Map<String, Group> replicasInfoTable) implements JsonBody {
+public record SyncStateData(Map<String, Group> replicasInfoTable) implements BoundBody {
 
     /** Among the names of a request, it asks for all. RocketMQ's controller ignores it. */
     public static final String ALL_NAMES = "*";
@@ -24,27 +23,20 @@ public record SyncStateData(Map<String, Group> replicasInfoTable) implements Jso
     }
 
     public static SyncStateData fromJson(byte[] body) {
-        return new SyncStateData(
-                WireJson.object(body)
-                        .objectOrEmpty("replicasInfoTable")
-                        .toMap(JsonValue::asString, it -> Group.read(it.asObject())));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().objectsByName("replicasInfoTable", replicasInfoTable).endObject();
+        return WireJson.read(body, SyncStateData.class);
     }
 
     /** The master and the members of a broker group. */
+    @Wire.Default
     public record Group(
-            long masterBrokerId,
-            String masterAddress, // empty: no master
+            @Wire.Default(MasterHeader.NO_VALUE) long masterBrokerId,
+            @Wire.Sparse String masterAddress, // empty: no master
             int masterEpoch,
-            ElectionReason reason,
+            @Wire.Name("electionReason") @Wire.Sparse ElectionReason reason,
             int syncStateSetEpoch,
             List<Replica> inSyncReplicas,
             List<Replica> notInSyncReplicas)
-            implements JsonBody {
+            implements BoundBody {
 
         public Group {
             Objects.requireNonNull(masterAddress, "masterAddress");
@@ -53,33 +45,14 @@ public record SyncStateData(Map<String, Group> replicasInfoTable) implements Jso
         }
 
         public static Group read(JsonObject in) {
-            return new Group(
-                    in.longOr("masterBrokerId", MasterHeader.NO_VALUE),
-                    in.stringOr("masterAddress", ""),
-                    in.intOr("masterEpoch", 0),
-                    ElectionReason.named(in.stringOr("electionReason", "")),
-                    in.intOr("syncStateSetEpoch", 0),
-                    in.arrayOrEmpty("inSyncReplicas").toObjects(Replica::read),
-                    in.arrayOrEmpty("notInSyncReplicas").toObjects(Replica::read));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .memberUnlessEmpty("electionReason", reason.wireName())
-                    .objects("inSyncReplicas", inSyncReplicas)
-                    .memberUnlessEmpty("masterAddress", masterAddress)
-                    .member("masterBrokerId", masterBrokerId)
-                    .member("masterEpoch", masterEpoch)
-                    .objects("notInSyncReplicas", notInSyncReplicas)
-                    .member("syncStateSetEpoch", syncStateSetEpoch)
-                    .endObject();
+            return in.as(Group.class);
         }
     }
 
     /** A member of a broker group. */
-    public record Replica(String brokerName, long brokerId, String brokerAddress, boolean alive)
-            implements JsonBody {
+    public record Replica(
+            String brokerName, long brokerId, @Wire.Default String brokerAddress, boolean alive)
+            implements BoundBody {
 
         public Replica {
             Objects.requireNonNull(brokerName, "brokerName");
@@ -87,21 +60,7 @@ public record SyncStateData(Map<String, Group> replicasInfoTable) implements Jso
         }
 
         public static Replica read(JsonObject in) {
-            return new Replica(
-                    in.requireString("brokerName"),
-                    in.requireLong("brokerId"),
-                    in.stringOr("brokerAddress", ""),
-                    in.booleanOr("alive", false));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("alive", alive)
-                    .member("brokerAddress", brokerAddress)
-                    .member("brokerId", brokerId)
-                    .member("brokerName", brokerName)
-                    .endObject();
+            return in.as(Replica.class);
         }
     }
 }

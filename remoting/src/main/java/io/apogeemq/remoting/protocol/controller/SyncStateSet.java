@@ -1,10 +1,6 @@
 package io.apogeemq.remoting.protocol.controller;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
 
 /**
@@ -13,24 +9,9 @@ import java.util.List;
  *
  * <p>Source: wire spec, requests-ha-controller, section 4.
  */
-public record SyncStateSet(List<Long> syncStateSet, int syncStateSetEpoch) implements JsonBody {
+public record SyncStateSet(List<Long> syncStateSet, int syncStateSetEpoch) implements BoundBody {
 
     public SyncStateSet {
         syncStateSet = List.copyOf(syncStateSet);
-    }
-
-    public static SyncStateSet fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new SyncStateSet(
-                in.arrayOrEmpty("syncStateSet").toList(JsonValue::asLong),
-                in.requireInt("syncStateSetEpoch"));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .integers("syncStateSet", syncStateSet)
-                .member("syncStateSetEpoch", syncStateSetEpoch)
-                .endObject();
     }
 }

@@ -1,9 +1,6 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
 
 /**
@@ -12,7 +9,7 @@ import java.util.List;
  * @param jobs of the broker, by name
  * @param holds what it keeps for the jobs of other brokers
  */
-public record CopyJobList(List<CopyStatus> jobs, List<CopyHold> holds) implements JsonBody {
+public record CopyJobList(List<CopyStatus> jobs, List<CopyHold> holds) implements BoundBody {
 
     public CopyJobList {
         jobs = List.copyOf(jobs);
@@ -21,17 +18,5 @@ public record CopyJobList(List<CopyStatus> jobs, List<CopyHold> holds) implement
 
     public CopyJobList(List<CopyStatus> jobs) {
         this(jobs, List.of());
-    }
-
-    public static CopyJobList fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new CopyJobList(
-                in.arrayOrEmpty("jobs").toObjects(CopyStatus::read),
-                in.arrayOrEmpty("holds").toObjects(CopyHold::read));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().objects("holds", holds).objects("jobs", jobs).endObject();
     }
 }

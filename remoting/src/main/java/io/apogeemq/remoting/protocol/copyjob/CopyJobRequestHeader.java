@@ -2,9 +2,8 @@ package io.apogeemq.remoting.protocol.copyjob;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 
 /**
  * Header of COPY_JOB (30060). Most actions are answered with a {@link CopyJobList}. Every action can be repeated.
@@ -12,7 +11,8 @@ import io.apogeemq.remoting.command.HeaderWriter;
  * @param action one of the constants
  * @param name of the job; empty for the {@link #STATUS} of all
  */
-public record CopyJobRequestHeader(String action, String name) implements CommandHeader {
+public record CopyJobRequestHeader(String action, @Wire.Default String name)
+        implements BoundHeader {
     /** To the source of the {@link CopyOrder} in the body. The answer is a {@link CopySizeHeader}. */
     public static final String SIZE = "size";
 
@@ -36,15 +36,5 @@ public record CopyJobRequestHeader(String action, String name) implements Comman
     public CopyJobRequestHeader {
         requireNonNull(action, "action");
         requireNonNull(name, "name");
-    }
-
-    public static CopyJobRequestHeader read(HeaderFields in) {
-        return new CopyJobRequestHeader(in.requireString("action"), in.stringOr("name", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("action", action);
-        out.put("name", name);
     }
 }

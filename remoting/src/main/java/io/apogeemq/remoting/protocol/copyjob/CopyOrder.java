@@ -2,9 +2,9 @@ package io.apogeemq.remoting.protocol.copyjob;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
@@ -25,8 +25,8 @@ public record CopyOrder(
         String targetTopic,
         boolean spread,
         List<CopyRange> ranges,
-        int messagesPerSecond)
-        implements JsonBody {
+        @Wire.Default(UNLIMITED) int messagesPerSecond)
+        implements BoundBody {
 
     public static final int UNLIMITED = 0;
 
@@ -47,30 +47,10 @@ public record CopyOrder(
     }
 
     public static CopyOrder fromJson(byte[] body) {
-        return read(WireJson.object(body));
+        return WireJson.read(body, CopyOrder.class);
     }
 
     public static CopyOrder read(JsonObject in) {
-        return new CopyOrder(
-                in.requireString("name"),
-                in.requireString("sourceBroker"),
-                in.requireString("sourceTopic"),
-                in.requireString("targetTopic"),
-                in.booleanOr("spread", false),
-                in.arrayOrEmpty("ranges").toObjects(CopyRange::read),
-                in.intOr("messagesPerSecond", UNLIMITED));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("messagesPerSecond", messagesPerSecond)
-                .member("name", name)
-                .objects("ranges", ranges)
-                .member("sourceBroker", sourceBroker)
-                .member("sourceTopic", sourceTopic)
-                .member("spread", spread)
-                .member("targetTopic", targetTopic)
-                .endObject();
+        return in.as(CopyOrder.class);
     }
 }

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 
 /**
  * The part of a source queue that a job copies.
@@ -10,7 +9,7 @@ import io.apogeemq.remoting.json.JsonOut;
  * @param fromOffset first queue offset; the job begins at the oldest message if that is later
  * @param endOffset queue offset behind the last message, or {@link #OPEN}
  */
-public record CopyRange(int queueId, long fromOffset, long endOffset) implements JsonBody {
+public record CopyRange(int queueId, long fromOffset, long endOffset) implements BoundBody {
     /** The job follows the queue until it is told to finish. */
     public static final long OPEN = Long.MAX_VALUE;
 
@@ -24,18 +23,6 @@ public record CopyRange(int queueId, long fromOffset, long endOffset) implements
     }
 
     public static CopyRange read(JsonObject in) {
-        return new CopyRange(
-                in.requireInt("queueId"),
-                in.requireLong("fromOffset"),
-                in.requireLong("endOffset"));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("endOffset", endOffset)
-                .member("fromOffset", fromOffset)
-                .member("queueId", queueId)
-                .endObject();
+        return in.as(CopyRange.class);
     }
 }

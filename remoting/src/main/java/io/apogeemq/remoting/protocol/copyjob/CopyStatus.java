@@ -2,10 +2,10 @@ package io.apogeemq.remoting.protocol.copyjob;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import java.util.Arrays;
+import io.apogeemq.remoting.json.WireEnum;
 import java.util.List;
 
 /**
@@ -18,11 +18,11 @@ import java.util.List;
 public record CopyStatus(
         CopyOrder order,
         State state,
-        long beganMillis,
-        long endedMillis,
+        @Wire.Default long beganMillis,
+        @Wire.Default long endedMillis,
         List<QueueProgress> queues,
-        String problem)
-        implements JsonBody {
+        @Wire.Default String problem)
+        implements BoundBody {
 
     /** Where a job stands. */
     public enum State {
@@ -38,10 +38,7 @@ public record CopyStatus(
 
         /** A state of a later release reads as {@link #HALTED}. */
         public static State named(String name) {
-            return Arrays.stream(values())
-                    .filter(it -> it.name().equals(name))
-                    .findAny()
-                    .orElse(HALTED);
+            return WireEnum.constantOr(name, HALTED);
         }
     }
 
@@ -63,24 +60,6 @@ public record CopyStatus(
     }
 
     public static CopyStatus read(JsonObject in) {
-        return new CopyStatus(
-                CopyOrder.read(in.requireObject("order")),
-                State.named(in.requireString("state")),
-                in.longOr("beganMillis", 0),
-                in.longOr("endedMillis", 0),
-                in.arrayOrEmpty("queues").toObjects(QueueProgress::read),
-                in.stringOr("problem", ""));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("beganMillis", beganMillis)
-                .member("endedMillis", endedMillis)
-                .member("order", order)
-                .member("problem", problem)
-                .objects("queues", queues)
-                .member("state", state.name())
-                .endObject();
+        return in.as(CopyStatus.class);
     }
 }

@@ -2,9 +2,8 @@ package io.apogeemq.remoting.protocol.copyjob;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 
 /**
@@ -21,10 +20,10 @@ public record DivertOrder(
         String topic,
         String targetGroup,
         String targetTopic,
-        int messagesPerSecond,
+        @Wire.Default(CopyOrder.UNLIMITED) int messagesPerSecond,
         boolean force,
         boolean dryRun)
-        implements JsonBody {
+        implements BoundBody {
 
     public DivertOrder {
         requireNonNull(group, "group");
@@ -48,27 +47,6 @@ public record DivertOrder(
     }
 
     public static DivertOrder fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new DivertOrder(
-                in.requireString("group"),
-                in.requireString("topic"),
-                in.requireString("targetGroup"),
-                in.requireString("targetTopic"),
-                in.intOr("messagesPerSecond", CopyOrder.UNLIMITED),
-                in.booleanOr("force", false),
-                in.booleanOr("dryRun", false));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("dryRun", dryRun)
-                .member("force", force)
-                .member("group", group)
-                .member("messagesPerSecond", messagesPerSecond)
-                .member("targetGroup", targetGroup)
-                .member("targetTopic", targetTopic)
-                .member("topic", topic)
-                .endObject();
+        return WireJson.read(body, DivertOrder.class);
     }
 }

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 
 /**
  * How far a job has copied a source queue. All offsets are queue offsets of the source.
@@ -14,7 +13,7 @@ import io.apogeemq.remoting.json.JsonOut;
  */
 public record QueueProgress(
         int queueId, long firstOffset, long nextOffset, long endOffset, long copied)
-        implements JsonBody {
+        implements BoundBody {
 
     /** Number of messages that are not copied yet. */
     public long remaining() {
@@ -22,22 +21,6 @@ public record QueueProgress(
     }
 
     public static QueueProgress read(JsonObject in) {
-        return new QueueProgress(
-                in.requireInt("queueId"),
-                in.requireLong("firstOffset"),
-                in.requireLong("nextOffset"),
-                in.requireLong("endOffset"),
-                in.requireLong("copied"));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("copied", copied)
-                .member("endOffset", endOffset)
-                .member("firstOffset", firstOffset)
-                .member("nextOffset", nextOffset)
-                .member("queueId", queueId)
-                .endObject();
+        return in.as(QueueProgress.class);
     }
 }

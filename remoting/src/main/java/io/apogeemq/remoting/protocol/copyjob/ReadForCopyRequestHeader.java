@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 
 /**
  * Header of READ_FOR_COPY (30061). The answer has a {@link ReadForCopyResponseHeader}, and as its body the stored records
@@ -12,23 +10,4 @@ import io.apogeemq.remoting.command.HeaderWriter;
  */
 public record ReadForCopyRequestHeader(
         String brokerName, String topic, int queueId, long queueOffset, int maxMessages)
-        implements CommandHeader {
-
-    public static ReadForCopyRequestHeader read(HeaderFields in) {
-        return new ReadForCopyRequestHeader(
-                in.requireString("brokerName"),
-                in.requireString("topic"),
-                in.requireInt("queueId"),
-                in.requireLong("queueOffset"),
-                in.requireInt("maxMessages"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("brokerName", brokerName);
-        out.put("topic", topic);
-        out.put("queueId", queueId);
-        out.put("queueOffset", queueOffset);
-        out.put("maxMessages", maxMessages);
-    }
-}
+        implements BoundHeader {}

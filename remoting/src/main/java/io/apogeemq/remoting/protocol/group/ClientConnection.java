@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.group;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireEnum;
 import java.util.Objects;
 
@@ -12,11 +12,12 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-admin, "GET_CONSUMER_CONNECTION_LIST".
  */
 public record ClientConnection(
-        String clientAddr, // ip:port
-        String clientId,
-        String language, // name of a LanguageCode
-        int version) // protocol version
-        implements JsonBody {
+        @Wire.Sparse String clientAddr, // ip:port
+        @Wire.Sparse String clientId,
+        @Wire.Default(text = "OTHER") @WireEnum.Of(WireEnum.LANGUAGE)
+                String language, // name of a LanguageCode
+        @Wire.Default int version) // protocol version
+        implements BoundBody {
 
     public ClientConnection {
         Objects.requireNonNull(clientAddr, "clientAddr");
@@ -25,20 +26,6 @@ public record ClientConnection(
     }
 
     public static ClientConnection read(JsonObject in) {
-        return new ClientConnection(
-                in.stringOr("clientAddr", ""),
-                in.stringOr("clientId", ""),
-                WireEnum.LANGUAGE.nameOr(in, "language", "OTHER"),
-                in.intOr("version", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .memberUnlessEmpty("clientAddr", clientAddr)
-                .memberUnlessEmpty("clientId", clientId)
-                .member("language", language)
-                .member("version", version)
-                .endObject();
+        return in.as(ClientConnection.class);
     }
 }

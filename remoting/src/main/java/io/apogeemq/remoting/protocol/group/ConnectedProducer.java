@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.group;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireEnum;
 import java.util.Objects;
 
@@ -11,13 +11,14 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, "GET_ALL_PRODUCER_INFO".
  */
+@Wire.Default
 public record ConnectedProducer(
-        String clientId,
-        String remoteAddress, // /ip:port
-        String language,
+        @Wire.Sparse String clientId,
+        @Wire.Name("remoteIP") @Wire.Sparse String remoteAddress, // /ip:port
+        @Wire.Sparse @WireEnum.Of(WireEnum.LANGUAGE) String language,
         int version,
         long lastUpdateTimestamp)
-        implements JsonBody {
+        implements BoundBody {
 
     public ConnectedProducer {
         Objects.requireNonNull(clientId, "clientId");
@@ -26,22 +27,6 @@ public record ConnectedProducer(
     }
 
     public static ConnectedProducer read(JsonObject in) {
-        return new ConnectedProducer(
-                in.stringOr("clientId", ""),
-                in.stringOr("remoteIP", ""),
-                WireEnum.LANGUAGE.nameOr(in, "language", ""),
-                in.intOr("version", 0),
-                in.longOr("lastUpdateTimestamp", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .memberUnlessEmpty("clientId", clientId)
-                .memberUnlessEmpty("language", language)
-                .member("lastUpdateTimestamp", lastUpdateTimestamp)
-                .memberUnlessEmpty("remoteIP", remoteAddress)
-                .member("version", version)
-                .endObject();
+        return in.as(ConnectedProducer.class);
     }
 }

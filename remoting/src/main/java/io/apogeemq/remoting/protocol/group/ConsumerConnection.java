@@ -3,10 +3,8 @@ package io.apogeemq.remoting.protocol.group;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.MessageModel;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
@@ -20,13 +18,14 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, "GET_CONSUMER_CONNECTION_LIST".
  */
+@Wire.Default
 public record ConsumerConnection(
         List<ClientConnection> connectionSet,
         Map<String, SubscriptionData> subscriptionTable, // by topic
-        ConsumeType consumeType,
-        MessageModel messageModel,
-        ConsumeFrom consumeFromWhere)
-        implements JsonBody {
+        @WireEnum.Of(WireEnum.CONSUME_TYPE) ConsumeType consumeType,
+        @WireEnum.Of(WireEnum.MESSAGE_MODEL) MessageModel messageModel,
+        @WireEnum.Of(WireEnum.CONSUME_FROM) ConsumeFrom consumeFromWhere)
+        implements BoundBody {
 
     public ConsumerConnection {
         connectionSet = List.copyOf(connectionSet);
@@ -37,26 +36,6 @@ public record ConsumerConnection(
     }
 
     public static ConsumerConnection fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new ConsumerConnection(
-                in.arrayOrEmpty("connectionSet").toObjects(ClientConnection::read),
-                in.objectOrEmpty("subscriptionTable")
-                        .toMap(
-                                JsonValue::asString,
-                                value -> SubscriptionData.read(value.asObject())),
-                ConsumeType.parse(WireEnum.CONSUME_TYPE.nameOr(in, "consumeType", "")),
-                MessageModel.parse(WireEnum.MESSAGE_MODEL.nameOr(in, "messageModel", "")),
-                ConsumeFrom.parse(WireEnum.CONSUME_FROM.nameOr(in, "consumeFromWhere", "")));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .objects("connectionSet", connectionSet)
-                .member("consumeFromWhere", consumeFromWhere.name())
-                .member("consumeType", consumeType.name())
-                .member("messageModel", messageModel.name())
-                .objectsByName("subscriptionTable", subscriptionTable)
-                .endObject();
+        return WireJson.read(body, ConsumerConnection.class);
     }
 }

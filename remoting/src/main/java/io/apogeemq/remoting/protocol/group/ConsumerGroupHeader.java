@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.group;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -11,18 +9,9 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-core and requests-admin, under the names of the requests.
  */
-public record ConsumerGroupHeader(String consumerGroup) implements CommandHeader {
+public record ConsumerGroupHeader(String consumerGroup) implements BoundHeader {
 
     public ConsumerGroupHeader {
         Objects.requireNonNull(consumerGroup, "consumerGroup");
-    }
-
-    public static ConsumerGroupHeader read(HeaderFields in) {
-        return new ConsumerGroupHeader(in.requireString("consumerGroup"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("consumerGroup", consumerGroup);
     }
 }

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.group;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -11,26 +10,12 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-ha-controller, section 1.
  */
 public record GetAllSubscriptionGroupRequestHeader(
-        int groupSeq, // first index
-        int maxGroupNum, // 0: all
-        String dataVersion) // JSON, version of the caller
-        implements CommandHeader {
+        @Wire.Default int groupSeq, // first index
+        @Wire.Sparse int maxGroupNum, // 0: all
+        @Wire.Sparse String dataVersion) // JSON, version of the caller
+        implements BoundHeader {
 
     public GetAllSubscriptionGroupRequestHeader {
         Objects.requireNonNull(dataVersion, "dataVersion");
-    }
-
-    public static GetAllSubscriptionGroupRequestHeader read(HeaderFields in) {
-        return new GetAllSubscriptionGroupRequestHeader(
-                in.intOr("groupSeq", 0),
-                in.intOr("maxGroupNum", 0),
-                in.stringOr("dataVersion", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("groupSeq", groupSeq);
-        out.putUnless("maxGroupNum", maxGroupNum, 0);
-        out.putUnlessEmpty("dataVersion", dataVersion);
     }
 }

@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.group;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
 
 /**
@@ -10,19 +8,9 @@ import java.util.List;
  *
  * <p>Source: wire spec, requests-core, "GET_CONSUMER_LIST_BY_GROUP".
  */
-public record GetConsumerListByGroupResponseBody(List<String> consumerIdList) implements JsonBody {
+public record GetConsumerListByGroupResponseBody(List<String> consumerIdList) implements BoundBody {
 
     public GetConsumerListByGroupResponseBody {
         consumerIdList = List.copyOf(consumerIdList);
-    }
-
-    public static GetConsumerListByGroupResponseBody fromJson(byte[] body) {
-        return new GetConsumerListByGroupResponseBody(
-                WireJson.object(body).arrayOrEmpty("consumerIdList").toStrings());
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().strings("consumerIdList", consumerIdList).endObject();
     }
 }

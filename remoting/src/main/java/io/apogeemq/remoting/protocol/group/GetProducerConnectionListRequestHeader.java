@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.group;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,19 +8,9 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, "GET_PRODUCER_CONNECTION_LIST".
  */
-public record GetProducerConnectionListRequestHeader(String producerGroup)
-        implements CommandHeader {
+public record GetProducerConnectionListRequestHeader(String producerGroup) implements BoundHeader {
 
     public GetProducerConnectionListRequestHeader {
         Objects.requireNonNull(producerGroup, "producerGroup");
-    }
-
-    public static GetProducerConnectionListRequestHeader read(HeaderFields in) {
-        return new GetProducerConnectionListRequestHeader(in.requireString("producerGroup"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("producerGroup", producerGroup);
     }
 }

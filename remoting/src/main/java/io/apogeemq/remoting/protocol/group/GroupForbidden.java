@@ -1,9 +1,7 @@
 package io.apogeemq.remoting.protocol.group;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.Objects;
 
 /**
@@ -11,29 +9,14 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, "Consumer groups and progress".
  */
-public record GroupForbidden(String group, String topic, boolean readable) implements JsonBody {
+public record GroupForbidden(
+        String group, String topic, @Wire.Default(flag = true) boolean readable)
+        implements BoundBody {
     /** Bit of {@link SubscriptionGroupTable#forbiddenTable}: the group may not read the topic. */
     public static final int READ = 1 << 2;
 
     public GroupForbidden {
         Objects.requireNonNull(group, "group");
         Objects.requireNonNull(topic, "topic");
-    }
-
-    public static GroupForbidden fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new GroupForbidden(
-                in.requireString("group"),
-                in.requireString("topic"),
-                in.booleanOr("readable", true));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("group", group)
-                .member("readable", readable)
-                .member("topic", topic)
-                .endObject();
     }
 }

@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.group;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,18 +8,9 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, "Consumer groups and progress" and "Others".
  */
-public record GroupHeader(String group) implements CommandHeader {
+public record GroupHeader(String group) implements BoundHeader {
 
     public GroupHeader {
         Objects.requireNonNull(group, "group");
-    }
-
-    public static GroupHeader read(HeaderFields in) {
-        return new GroupHeader(in.requireString("group"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("group", group);
     }
 }

@@ -1,9 +1,6 @@
 package io.apogeemq.remoting.protocol.group;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
 
 /**
@@ -11,19 +8,9 @@ import java.util.List;
  *
  * <p>Source: wire spec, requests-admin, "Others".
  */
-public record GroupList(List<String> groupList) implements JsonBody {
+public record GroupList(List<String> groupList) implements BoundBody {
 
     public GroupList {
         groupList = List.copyOf(groupList);
-    }
-
-    public static GroupList fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new GroupList(in.arrayOrEmpty("groupList").toStrings());
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().strings("groupList", groupList).endObject();
     }
 }

@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.group;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,20 +8,10 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, "Others".
  */
-public record GroupTopicHeader(String group, String topic) implements CommandHeader {
+public record GroupTopicHeader(String group, String topic) implements BoundHeader {
 
     public GroupTopicHeader {
         Objects.requireNonNull(group, "group");
         Objects.requireNonNull(topic, "topic");
-    }
-
-    public static GroupTopicHeader read(HeaderFields in) {
-        return new GroupTopicHeader(in.requireString("group"), in.requireString("topic"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("group", group);
-        out.put("topic", topic);
     }
 }

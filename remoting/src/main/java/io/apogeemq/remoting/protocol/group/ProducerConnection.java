@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.group;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
@@ -11,23 +10,17 @@ import java.util.List;
  *
  * <p>Source: wire spec, requests-admin, "GET_PRODUCER_CONNECTION_LIST".
  */
-public record ProducerConnection(List<ClientConnection> connectionSet) implements JsonBody {
+public record ProducerConnection(List<ClientConnection> connectionSet) implements BoundBody {
 
     public ProducerConnection {
         connectionSet = List.copyOf(connectionSet);
     }
 
     public static ProducerConnection fromJson(byte[] body) {
-        return read(WireJson.object(body));
+        return WireJson.read(body, ProducerConnection.class);
     }
 
     public static ProducerConnection read(JsonObject in) {
-        return new ProducerConnection(
-                in.arrayOrEmpty("connectionSet").toObjects(ClientConnection::read));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().objects("connectionSet", connectionSet).endObject();
+        return in.as(ProducerConnection.class);
     }
 }

@@ -1,11 +1,9 @@
 package io.apogeemq.remoting.protocol.group;
 
 import io.apogeemq.common.group.MessageModel;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireEnum;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.Objects;
 
 /**
@@ -17,9 +15,9 @@ public record QueryAssignmentRequestBody(
         String topic,
         String consumerGroup,
         String clientId,
-        String strategyName, // AVG or AVG_BY_CIRCLE
-        MessageModel messageModel)
-        implements JsonBody {
+        @Wire.Default(text = "AVG") String strategyName, // AVG or AVG_BY_CIRCLE
+        @Wire.Default @WireEnum.Of(WireEnum.MESSAGE_MODEL) MessageModel messageModel)
+        implements BoundBody {
 
     public QueryAssignmentRequestBody {
         Objects.requireNonNull(topic, "topic");
@@ -27,26 +25,5 @@ public record QueryAssignmentRequestBody(
         Objects.requireNonNull(clientId, "clientId");
         Objects.requireNonNull(strategyName, "strategyName");
         Objects.requireNonNull(messageModel, "messageModel");
-    }
-
-    public static QueryAssignmentRequestBody fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new QueryAssignmentRequestBody(
-                in.requireString("topic"),
-                in.requireString("consumerGroup"),
-                in.requireString("clientId"),
-                in.stringOr("strategyName", "AVG"),
-                MessageModel.parse(WireEnum.MESSAGE_MODEL.nameOr(in, "messageModel", "")));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("clientId", clientId)
-                .member("consumerGroup", consumerGroup)
-                .member("messageModel", messageModel.name())
-                .member("strategyName", strategyName)
-                .member("topic", topic)
-                .endObject();
     }
 }

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.group;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -12,24 +11,12 @@ import java.util.Objects;
  *
  * @param readable {@code true} or {@code false}; empty to ask without a change
  */
-public record UpdateGroupForbiddenRequestHeader(String group, String topic, String readable)
-        implements CommandHeader {
+public record UpdateGroupForbiddenRequestHeader(
+        String group, String topic, @Wire.Sparse String readable) implements BoundHeader {
 
     public UpdateGroupForbiddenRequestHeader {
         Objects.requireNonNull(group, "group");
         Objects.requireNonNull(topic, "topic");
         Objects.requireNonNull(readable, "readable");
-    }
-
-    public static UpdateGroupForbiddenRequestHeader read(HeaderFields in) {
-        return new UpdateGroupForbiddenRequestHeader(
-                in.requireString("group"), in.requireString("topic"), in.stringOr("readable", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("group", group);
-        out.put("topic", topic);
-        out.putUnlessEmpty("readable", readable);
     }
 }

@@ -2,10 +2,8 @@ package io.apogeemq.remoting.protocol.growth;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
 import java.util.List;
 
 /**
@@ -13,7 +11,7 @@ import java.util.List;
  *
  * @param offsets by queue id; {@link #NONE} where it has none
  */
-public record GroupOffsets(String group, List<Long> offsets) implements JsonBody {
+public record GroupOffsets(String group, List<Long> offsets) implements BoundBody {
     public static final long NONE = -1;
 
     /** In a {@link TopicChange}: the beginning of the queue, unless the group has an offset there. */
@@ -33,12 +31,6 @@ public record GroupOffsets(String group, List<Long> offsets) implements JsonBody
     }
 
     public static GroupOffsets read(JsonObject in) {
-        return new GroupOffsets(
-                in.requireString("group"), in.arrayOrEmpty("offsets").toList(JsonValue::asLong));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().member("group", group).integers("offsets", offsets).endObject();
+        return in.as(GroupOffsets.class);
     }
 }

@@ -2,9 +2,10 @@ package io.apogeemq.remoting.protocol.growth;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.Arrays;
 import java.util.Collections;
@@ -27,14 +28,14 @@ import java.util.TreeMap;
  */
 public record GrowthPlan(
         String command,
-        String topic,
+        @Wire.Default(text = WHOLE_BROKER) String topic,
         long id,
         List<String> brokers,
         int step,
-        Intake intake,
+        @Wire.Default(text = "OPEN") Intake intake,
         Map<String, String> notes,
-        long recordedMillis)
-        implements JsonBody {
+        @Wire.Default long recordedMillis)
+        implements BoundBody {
 
     public static final String WHOLE_BROKER = "";
 
@@ -58,7 +59,12 @@ public record GrowthPlan(
         OPEN,
         /** Read-only in the routes, but sends are still accepted. */
         UNLISTED,
-        CLOSED
+        CLOSED;
+
+        /** A value of a later release refuses no send. */
+        static Intake named(String name) {
+            return WireEnum.constantOr(name, UNLISTED);
+        }
     }
 
     public GrowthPlan {
@@ -128,42 +134,10 @@ public record GrowthPlan(
     }
 
     public static GrowthPlan fromJson(byte[] body) {
-        return read(WireJson.object(body));
+        return WireJson.read(body, GrowthPlan.class);
     }
 
     public static GrowthPlan read(JsonObject in) {
-        return new GrowthPlan(
-                in.requireString("command"),
-                in.stringOr("topic", WHOLE_BROKER),
-                in.requireLong("id"),
-                in.arrayOrEmpty("brokers").toStrings(),
-                in.requireInt("step"),
-                intake(in.stringOr("intake", Intake.OPEN.name())),
-                in.objectOrEmpty("notes").toTexts(),
-                in.longOr("recordedMillis", 0));
-    }
-
-    /** A value of a later release refuses no send. */
-    private static Intake intake(String name) {
-        for (Intake known : Intake.values()) {
-            if (known.name().equals(name)) {
-                return known;
-            }
-        }
-        return Intake.UNLISTED;
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .strings("brokers", brokers)
-                .member("command", command)
-                .member("id", id)
-                .member("intake", intake.name())
-                .texts("notes", notes)
-                .member("recordedMillis", recordedMillis)
-                .member("step", step)
-                .member("topic", topic)
-                .endObject();
+        return in.as(GrowthPlan.class);
     }
 }

@@ -2,9 +2,8 @@ package io.apogeemq.remoting.protocol.growth;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.Optional;
 
@@ -15,8 +14,9 @@ import java.util.Optional;
  * @param plan as it is after the step
  * @param isEnd removes the plan instead, unless the broker is at a later step than {@code plan}
  */
-public record GrowthStep(GrowthPlan plan, Optional<TopicChange> change, boolean isEnd)
-        implements JsonBody {
+public record GrowthStep(
+        GrowthPlan plan, Optional<TopicChange> change, @Wire.Name("end") boolean isEnd)
+        implements BoundBody {
 
     public GrowthStep {
         requireNonNull(plan, "plan");
@@ -24,19 +24,6 @@ public record GrowthStep(GrowthPlan plan, Optional<TopicChange> change, boolean 
     }
 
     public static GrowthStep fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new GrowthStep(
-                GrowthPlan.read(in.requireObject("plan")),
-                in.has("change")
-                        ? Optional.of(TopicChange.read(in.requireObject("change")))
-                        : Optional.empty(),
-                in.booleanOr("end", false));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject();
-        change.ifPresent(it -> out.member("change", it));
-        out.member("end", isEnd).member("plan", plan).endObject();
+        return WireJson.read(body, GrowthStep.class);
     }
 }

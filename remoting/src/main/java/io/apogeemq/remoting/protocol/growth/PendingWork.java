@@ -2,10 +2,8 @@ package io.apogeemq.remoting.protocol.growth;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
 
 /**
@@ -18,32 +16,15 @@ import java.util.List;
  * @param continueAfter for the next request; empty if these were the last topics
  */
 public record PendingWork(
-        long sends, long delayed, long timersFrom, List<TopicWork> topics, String continueAfter)
-        implements JsonBody {
+        long sends,
+        long delayed,
+        long timersFrom,
+        List<TopicWork> topics,
+        @Wire.Default String continueAfter)
+        implements BoundBody {
 
     public PendingWork {
         topics = List.copyOf(topics);
         requireNonNull(continueAfter, "continueAfter");
-    }
-
-    public static PendingWork fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new PendingWork(
-                in.requireLong("sends"),
-                in.requireLong("delayed"),
-                in.requireLong("timersFrom"),
-                in.arrayOrEmpty("topics").toObjects(TopicWork::read),
-                in.stringOr("continueAfter", ""));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("continueAfter", continueAfter)
-                .member("delayed", delayed)
-                .member("sends", sends)
-                .member("timersFrom", timersFrom)
-                .objects("topics", topics)
-                .endObject();
     }
 }

@@ -2,9 +2,8 @@ package io.apogeemq.remoting.protocol.growth;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 
 /**
  * Header of GET_PENDING_WORK (30072), answered with {@link PendingWork}.
@@ -13,26 +12,14 @@ import io.apogeemq.remoting.command.HeaderWriter;
  * @param after only topics whose names sort behind this
  * @param timersFrom as in an earlier answer, to have delayed messages counted; or {@link #NO_DELAYED}
  */
-public record PendingWorkRequestHeader(String topic, String after, long timersFrom)
-        implements CommandHeader {
+@Wire.Default
+public record PendingWorkRequestHeader(
+        String topic, String after, @Wire.Default(NO_DELAYED) long timersFrom)
+        implements BoundHeader {
     public static final long NO_DELAYED = -1;
 
     public PendingWorkRequestHeader {
         requireNonNull(topic, "topic");
         requireNonNull(after, "after");
-    }
-
-    public static PendingWorkRequestHeader read(HeaderFields in) {
-        return new PendingWorkRequestHeader(
-                in.stringOr("topic", ""),
-                in.stringOr("after", ""),
-                in.longOr("timersFrom", NO_DELAYED));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("topic", topic);
-        out.put("after", after);
-        out.put("timersFrom", timersFrom);
     }
 }

@@ -1,9 +1,9 @@
 package io.apogeemq.remoting.protocol.growth;
 
 import io.apogeemq.common.group.GroupName;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
@@ -16,7 +16,12 @@ import java.util.List;
  * @param group empty if it is for a topic as a whole
  * @param value empty: the topic or group exists, with the defaults
  */
-public record Setting(String kind, String topic, String group, String value) implements JsonBody {
+public record Setting(
+        String kind,
+        @Wire.Sparse String topic,
+        @Wire.Sparse String group,
+        @Wire.Sparse String value)
+        implements BoundBody {
     // The kinds that RocketMQ's tables have, too. Brokers list them for each topic and group.
     public static final String TOPIC = "attributes";
     public static final String GROUP = "settings";
@@ -51,20 +56,6 @@ public record Setting(String kind, String topic, String group, String value) imp
     }
 
     public static Setting read(JsonObject in) {
-        return new Setting(
-                in.requireString("kind"),
-                in.stringOr("topic", ""),
-                in.stringOr("group", ""),
-                in.stringOr("value", ""));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .memberUnlessEmpty("group", group)
-                .member("kind", kind)
-                .memberUnlessEmpty("topic", topic)
-                .memberUnlessEmpty("value", value)
-                .endObject();
+        return in.as(Setting.class);
     }
 }

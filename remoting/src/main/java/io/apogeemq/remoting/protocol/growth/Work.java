@@ -1,12 +1,12 @@
 package io.apogeemq.remoting.protocol.growth;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Something unfinished that a broker holds, and what to do about it before its topic, or the broker,
@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 public record Work(
         Fate fate,
         long count,
-        String words,
-        String topic,
-        String group,
+        @Wire.Default String words,
+        @Wire.Default String topic,
+        @Wire.Default String group,
         List<CopyRange> ranges,
         List<String> needs)
-        implements JsonBody {
+        implements BoundBody {
     /** A fate of a later release is read as AWAITED. */
     public enum Fate {
         /** It must end where it is. */
@@ -37,7 +37,11 @@ public record Work(
         /** A consumer may be at work on it. The topic is not read elsewhere until that ends. */
         IN_HAND,
         /** It stays behind, and the operator is told. */
-        LEFT
+        LEFT;
+
+        static Fate named(String name) {
+            return WireEnum.constantOr(name, AWAITED);
+        }
     }
 
     public static Work of(Fate fate, long count, String words) {
@@ -71,30 +75,6 @@ public record Work(
     }
 
     public static Work read(JsonObject in) {
-        String fate = in.requireString("fate");
-        return new Work(
-                Stream.of(Fate.values())
-                        .filter(it -> it.name().equals(fate))
-                        .findAny()
-                        .orElse(Fate.AWAITED),
-                in.requireLong("count"),
-                in.stringOr("words", ""),
-                in.stringOr("topic", ""),
-                in.stringOr("group", ""),
-                in.arrayOrEmpty("ranges").toObjects(CopyRange::read),
-                in.arrayOrEmpty("needs").toStrings());
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("count", count)
-                .member("fate", fate.name())
-                .member("group", group)
-                .strings("needs", needs)
-                .objects("ranges", ranges)
-                .member("topic", topic)
-                .member("words", words)
-                .endObject();
+        return in.as(Work.class);
     }
 }

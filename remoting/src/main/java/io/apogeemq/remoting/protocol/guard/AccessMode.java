@@ -1,6 +1,6 @@
 package io.apogeemq.remoting.protocol.guard;
 
-import java.util.Arrays;
+import io.apogeemq.remoting.json.WireEnum;
 
 /** What the access control of a server does. */
 public enum AccessMode {
@@ -11,9 +11,6 @@ public enum AccessMode {
 
     /** A mode of a later release counts as the strictest. */
     static AccessMode named(String name) {
-        return Arrays.stream(values())
-                .filter(mode -> mode.name().equals(name))
-                .findFirst()
-                .orElse(ENFORCING);
+        return WireEnum.constantOr(name, ENFORCING);
     }
 }

@@ -2,9 +2,8 @@ package io.apogeemq.remoting.protocol.guard;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
@@ -22,18 +21,18 @@ import java.util.List;
 public record AccessState(
         AccessMode mode,
         boolean authorizes,
-        String bindAddress,
+        @Wire.Default String bindAddress,
         List<String> adminAddresses,
         List<String> trustedServerAddresses,
         List<String> whiteAddresses,
-        boolean hasInnerCredentials,
+        @Wire.Name("innerCredentials") boolean hasInnerCredentials,
         boolean audits,
-        String rulesProblem,
-        long refusals,
+        @Wire.Default String rulesProblem,
+        @Wire.Default long refusals,
         boolean enforcesTls,
-        long certificateExpiresMillis,
-        String summary)
-        implements JsonBody {
+        @Wire.Default long certificateExpiresMillis,
+        @Wire.Default String summary)
+        implements BoundBody {
 
     public AccessState {
         requireNonNull(mode, "mode");
@@ -46,39 +45,6 @@ public record AccessState(
     }
 
     public static AccessState fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new AccessState(
-                AccessMode.named(in.requireString("mode")),
-                in.booleanOr("authorizes", false),
-                in.stringOr("bindAddress", ""),
-                in.arrayOrEmpty("adminAddresses").toStrings(),
-                in.arrayOrEmpty("trustedServerAddresses").toStrings(),
-                in.arrayOrEmpty("whiteAddresses").toStrings(),
-                in.booleanOr("innerCredentials", false),
-                in.booleanOr("audits", false),
-                in.stringOr("rulesProblem", ""),
-                in.longOr("refusals", 0),
-                in.booleanOr("enforcesTls", false),
-                in.longOr("certificateExpiresMillis", 0),
-                in.stringOr("summary", ""));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .strings("adminAddresses", adminAddresses)
-                .member("audits", audits)
-                .member("authorizes", authorizes)
-                .member("bindAddress", bindAddress)
-                .member("certificateExpiresMillis", certificateExpiresMillis)
-                .member("enforcesTls", enforcesTls)
-                .member("innerCredentials", hasInnerCredentials)
-                .member("mode", mode.name())
-                .member("refusals", refusals)
-                .member("rulesProblem", rulesProblem)
-                .member("summary", summary)
-                .strings("trustedServerAddresses", trustedServerAddresses)
-                .strings("whiteAddresses", whiteAddresses)
-                .endObject();
+        return WireJson.read(body, AccessState.class);
     }
 }

@@ -2,9 +2,8 @@ package io.apogeemq.remoting.protocol.guard;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 
 /**
@@ -13,8 +12,12 @@ import io.apogeemq.remoting.json.WireJson;
  * @param user empty unless the server has verified its signature
  * @param isWhiteAddress whether everything from the asking address passes without a signature
  */
-public record Identity(AccessMode mode, String user, boolean isSuperUser, boolean isWhiteAddress)
-        implements JsonBody {
+public record Identity(
+        AccessMode mode,
+        @Wire.Default String user,
+        @Wire.Name("superUser") boolean isSuperUser,
+        @Wire.Name("whiteAddress") boolean isWhiteAddress)
+        implements BoundBody {
 
     public Identity {
         requireNonNull(mode, "mode");
@@ -22,21 +25,6 @@ public record Identity(AccessMode mode, String user, boolean isSuperUser, boolea
     }
 
     public static Identity fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new Identity(
-                AccessMode.named(in.requireString("mode")),
-                in.stringOr("user", ""),
-                in.booleanOr("superUser", false),
-                in.booleanOr("whiteAddress", false));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("mode", mode.name())
-                .member("superUser", isSuperUser)
-                .member("user", user)
-                .member("whiteAddress", isWhiteAddress)
-                .endObject();
+        return WireJson.read(body, Identity.class);
     }
 }

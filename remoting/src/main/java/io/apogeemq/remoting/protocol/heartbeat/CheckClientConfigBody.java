@@ -1,9 +1,7 @@
 package io.apogeemq.remoting.protocol.heartbeat;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.Objects;
 
 /**
@@ -12,35 +10,16 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-core, "CHECK_CLIENT_CONFIG".
  */
 public record CheckClientConfigBody(
-        String clientId,
-        String group,
-        String namespace, // empty: none
+        @Wire.Default String clientId,
+        @Wire.Default String group,
+        @Wire.Sparse String namespace, // empty: none
         SubscriptionData subscriptionData)
-        implements JsonBody {
+        implements BoundBody {
 
     public CheckClientConfigBody {
         Objects.requireNonNull(clientId, "clientId");
         Objects.requireNonNull(group, "group");
         Objects.requireNonNull(namespace, "namespace");
         Objects.requireNonNull(subscriptionData, "subscriptionData");
-    }
-
-    public static CheckClientConfigBody fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new CheckClientConfigBody(
-                in.stringOr("clientId", ""),
-                in.stringOr("group", ""),
-                in.stringOr("namespace", ""),
-                SubscriptionData.read(in.requireObject("subscriptionData")));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("clientId", clientId)
-                .member("group", group)
-                .memberUnlessEmpty("namespace", namespace)
-                .member("subscriptionData", subscriptionData)
-                .endObject();
     }
 }

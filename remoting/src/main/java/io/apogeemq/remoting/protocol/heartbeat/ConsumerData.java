@@ -3,9 +3,9 @@ package io.apogeemq.remoting.protocol.heartbeat;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.MessageModel;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireEnum;
 import java.util.List;
 import java.util.Objects;
@@ -17,12 +17,12 @@ import java.util.Objects;
  */
 public record ConsumerData(
         String groupName,
-        ConsumeType consumeType,
-        MessageModel messageModel,
-        ConsumeFrom consumeFromWhere,
+        @Wire.Default @WireEnum.Of(WireEnum.CONSUME_TYPE) ConsumeType consumeType,
+        @Wire.Default @WireEnum.Of(WireEnum.MESSAGE_MODEL) MessageModel messageModel,
+        @Wire.Default @WireEnum.Of(WireEnum.CONSUME_FROM) ConsumeFrom consumeFromWhere,
         List<SubscriptionData> subscriptionDataSet,
         boolean unitMode)
-        implements JsonBody {
+        implements BoundBody {
 
     public ConsumerData {
         Objects.requireNonNull(groupName, "groupName");
@@ -33,24 +33,6 @@ public record ConsumerData(
     }
 
     public static ConsumerData read(JsonObject in) {
-        return new ConsumerData(
-                in.requireString("groupName"),
-                ConsumeType.parse(WireEnum.CONSUME_TYPE.nameOr(in, "consumeType", "")),
-                MessageModel.parse(WireEnum.MESSAGE_MODEL.nameOr(in, "messageModel", "")),
-                ConsumeFrom.parse(WireEnum.CONSUME_FROM.nameOr(in, "consumeFromWhere", "")),
-                in.arrayOrEmpty("subscriptionDataSet").toObjects(SubscriptionData::read),
-                in.booleanOr("unitMode", false));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("consumeFromWhere", consumeFromWhere.name())
-                .member("consumeType", consumeType.name())
-                .member("groupName", groupName)
-                .member("messageModel", messageModel.name())
-                .objects("subscriptionDataSet", subscriptionDataSet)
-                .member("unitMode", unitMode)
-                .endObject();
+        return in.as(ConsumerData.class);
     }
 }

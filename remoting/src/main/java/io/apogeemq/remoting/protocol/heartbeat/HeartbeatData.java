@@ -1,9 +1,7 @@
 package io.apogeemq.remoting.protocol.heartbeat;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
 import java.util.Objects;
 
@@ -16,37 +14,16 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-core, "HEART_BEAT".
  */
 public record HeartbeatData(
-        String clientId,
+        @Wire.Name("clientID") String clientId,
         List<ProducerData> producerDataSet,
         List<ConsumerData> consumerDataSet,
-        int heartbeatFingerprint, // 0: version 1
+        @Wire.Default int heartbeatFingerprint, // 0: version 1
         boolean withoutSub)
-        implements JsonBody {
+        implements BoundBody {
 
     public HeartbeatData {
         Objects.requireNonNull(clientId, "clientId");
         producerDataSet = List.copyOf(producerDataSet);
         consumerDataSet = List.copyOf(consumerDataSet);
-    }
-
-    public static HeartbeatData fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new HeartbeatData(
-                in.requireString("clientID"),
-                in.arrayOrEmpty("producerDataSet").toObjects(ProducerData::read),
-                in.arrayOrEmpty("consumerDataSet").toObjects(ConsumerData::read),
-                in.intOr("heartbeatFingerprint", 0),
-                in.booleanOr("withoutSub", false));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("clientID", clientId)
-                .objects("consumerDataSet", consumerDataSet)
-                .member("heartbeatFingerprint", heartbeatFingerprint)
-                .objects("producerDataSet", producerDataSet)
-                .member("withoutSub", withoutSub)
-                .endObject();
     }
 }

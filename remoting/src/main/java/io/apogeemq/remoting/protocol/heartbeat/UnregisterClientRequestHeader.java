@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.heartbeat;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -11,25 +10,14 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-core, "UNREGISTER_CLIENT".
  */
 public record UnregisterClientRequestHeader(
-        String clientId, String producerGroup, String consumerGroup) implements CommandHeader {
+        @Wire.Name("clientID") String clientId,
+        @Wire.Sparse String producerGroup,
+        @Wire.Sparse String consumerGroup)
+        implements BoundHeader {
 
     public UnregisterClientRequestHeader {
         Objects.requireNonNull(clientId, "clientId");
         Objects.requireNonNull(producerGroup, "producerGroup");
         Objects.requireNonNull(consumerGroup, "consumerGroup");
-    }
-
-    public static UnregisterClientRequestHeader read(HeaderFields in) {
-        return new UnregisterClientRequestHeader(
-                in.requireString("clientID"),
-                in.stringOr("producerGroup", ""),
-                in.stringOr("consumerGroup", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("clientID", clientId);
-        out.putUnlessEmpty("producerGroup", producerGroup);
-        out.putUnlessEmpty("consumerGroup", consumerGroup);
     }
 }

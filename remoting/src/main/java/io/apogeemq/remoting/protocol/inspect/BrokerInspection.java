@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.inspect;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.util.List;
@@ -18,28 +18,15 @@ import java.util.List;
  * @param logBytesInHour growth of the log in the last hour
  */
 public record BrokerInspection(List<TopicLag> expiring, List<Arrivals> givenUp, long logBytesInHour)
-        implements JsonBody {
+        implements BoundBody {
     public static final int MAX_ROWS = 1_000;
 
     /** @param quietMillis since the newest message was stored */
+    @Wire.InOrder
     public record Arrivals(String topic, long inHour, long stored, long quietMillis)
-            implements JsonBody {
+            implements BoundBody {
         public static Arrivals read(JsonObject in) {
-            return new Arrivals(
-                    in.requireString("topic"),
-                    in.requireLong("inHour"),
-                    in.requireLong("stored"),
-                    in.requireLong("quietMillis"));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("topic", topic)
-                    .member("inHour", inHour)
-                    .member("stored", stored)
-                    .member("quietMillis", quietMillis)
-                    .endObject();
+            return in.as(Arrivals.class);
         }
     }
 
@@ -49,19 +36,6 @@ public record BrokerInspection(List<TopicLag> expiring, List<Arrivals> givenUp, 
     }
 
     public static BrokerInspection fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new BrokerInspection(
-                in.arrayOrEmpty("expiring").toObjects(TopicLag::read),
-                in.arrayOrEmpty("givenUp").toObjects(Arrivals::read),
-                in.requireLong("logBytesInHour"));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .objects("expiring", expiring)
-                .objects("givenUp", givenUp)
-                .member("logBytesInHour", logBytesInHour)
-                .endObject();
+        return WireJson.read(body, BrokerInspection.class);
     }
 }

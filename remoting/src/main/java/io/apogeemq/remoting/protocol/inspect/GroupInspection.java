@@ -1,5 +1,7 @@
 package io.apogeemq.remoting.protocol.inspect;
 
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
@@ -32,57 +34,29 @@ public record GroupInspection(
         implements JsonBody {
 
     /** @param silentMillis since its last heartbeat */
+    @Wire.InOrder
     public record Member(
             String clientId,
             String address,
-            boolean isBroadcasting,
+            @Wire.Name("broadcasting") boolean isBroadcasting,
             long silentMillis,
             List<SubscriptionData> subscriptions)
-            implements JsonBody {
+            implements BoundBody {
         public Member {
             subscriptions = List.copyOf(subscriptions);
         }
 
         public static Member read(JsonObject in) {
-            return new Member(
-                    in.requireString("clientId"),
-                    in.requireString("address"),
-                    in.booleanOr("broadcasting", false),
-                    in.requireLong("silentMillis"),
-                    in.arrayOrEmpty("subscriptions").toObjects(SubscriptionData::read));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("clientId", clientId)
-                    .member("address", address)
-                    .member("broadcasting", isBroadcasting)
-                    .member("silentMillis", silentMillis)
-                    .objects("subscriptions", subscriptions)
-                    .endObject();
+            return in.as(Member.class);
         }
     }
 
     /** @param leftMillis until it expires, unless it is renewed */
+    @Wire.InOrder
     public record Lock(String topic, int queueId, String clientId, long leftMillis)
-            implements JsonBody {
+            implements BoundBody {
         public static Lock read(JsonObject in) {
-            return new Lock(
-                    in.requireString("topic"),
-                    in.requireInt("queueId"),
-                    in.requireString("clientId"),
-                    in.requireLong("leftMillis"));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("topic", topic)
-                    .member("queueId", queueId)
-                    .member("clientId", clientId)
-                    .member("leftMillis", leftMillis)
-                    .endObject();
+            return in.as(Lock.class);
         }
     }
 
@@ -93,41 +67,22 @@ public record GroupInspection(
      *     the broker began to count
      * @param stalls the queues in which messages wait
      */
+    @Wire.InOrder
     public record Topic(
             String name,
-            boolean isPaused,
+            @Wire.Name("paused") boolean isPaused,
             int queuesInUse,
             long deliveredInDay,
             boolean mayHaveGotMore,
             FilterTrial filter,
             List<Stall> stalls)
-            implements JsonBody {
+            implements BoundBody {
         public Topic {
             stalls = List.copyOf(stalls);
         }
 
         public static Topic read(JsonObject in) {
-            return new Topic(
-                    in.requireString("name"),
-                    in.booleanOr("paused", false),
-                    in.requireInt("queuesInUse"),
-                    in.requireLong("deliveredInDay"),
-                    in.booleanOr("mayHaveGotMore", false),
-                    FilterTrial.read(in.requireObject("filter")),
-                    in.arrayOrEmpty("stalls").toObjects(Stall::read));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("name", name)
-                    .member("paused", isPaused)
-                    .member("queuesInUse", queuesInUse)
-                    .member("deliveredInDay", deliveredInDay)
-                    .member("mayHaveGotMore", mayHaveGotMore)
-                    .member("filter", filter)
-                    .objects("stalls", stalls)
-                    .endObject();
+            return in.as(Topic.class);
         }
     }
 
@@ -137,8 +92,9 @@ public record GroupInspection(
      * @param skipped messages that did not match
      * @param tags some of their tags, if none matched
      */
-    public record FilterTrial(boolean hasMatched, long skipped, List<String> tags)
-            implements JsonBody {
+    public record FilterTrial(
+            @Wire.Name("matched") boolean hasMatched, long skipped, List<String> tags)
+            implements BoundBody {
         /** There is no filter, or nothing to try it on. */
         public static final FilterTrial NONE = new FilterTrial(false, 0, List.of());
 
@@ -147,19 +103,7 @@ public record GroupInspection(
         }
 
         public static FilterTrial read(JsonObject in) {
-            return new FilterTrial(
-                    in.booleanOr("matched", false),
-                    in.requireLong("skipped"),
-                    in.arrayOrEmpty("tags").toStrings());
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("matched", hasMatched)
-                    .member("skipped", skipped)
-                    .strings("tags", tags)
-                    .endObject();
+            return in.as(FilterTrial.class);
         }
     }
 
@@ -169,24 +113,15 @@ public record GroupInspection(
      * @param millis the group has been at this offset for at least so long
      * @param isFilteredOut the group's filter skips the waiting messages that were tried
      */
-    public record Stall(int queueId, long queueOffset, long millis, boolean isFilteredOut)
-            implements JsonBody {
+    @Wire.InOrder
+    public record Stall(
+            int queueId,
+            long queueOffset,
+            long millis,
+            @Wire.Name("filteredOut") boolean isFilteredOut)
+            implements BoundBody {
         public static Stall read(JsonObject in) {
-            return new Stall(
-                    in.requireInt("queueId"),
-                    in.requireLong("queueOffset"),
-                    in.requireLong("millis"),
-                    in.booleanOr("filteredOut", false));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("queueId", queueId)
-                    .member("queueOffset", queueOffset)
-                    .member("millis", millis)
-                    .member("filteredOut", isFilteredOut)
-                    .endObject();
+            return in.as(Stall.class);
         }
     }
 
@@ -200,6 +135,7 @@ public record GroupInspection(
      * @param waiting messages of the key that the broker has come across
      * @param isLookAheadFull whether so many messages of the queue wait that no later one is looked at
      */
+    @Wire.InOrder
     public record HeldKey(
             String topic,
             int queueId,
@@ -210,36 +146,10 @@ public record GroupInspection(
             long heldMillis,
             int attempts,
             int waiting,
-            boolean isLookAheadFull)
-            implements JsonBody {
+            @Wire.Name("lookAheadFull") boolean isLookAheadFull)
+            implements BoundBody {
         public static HeldKey read(JsonObject in) {
-            return new HeldKey(
-                    in.requireString("topic"),
-                    in.requireInt("queueId"),
-                    in.requireLong("queueOffset"),
-                    in.requireString("key"),
-                    in.requireString("holder"),
-                    in.requireLong("sinceMillis"),
-                    in.requireLong("heldMillis"),
-                    in.requireInt("attempts"),
-                    in.requireInt("waiting"),
-                    in.booleanOr("lookAheadFull", false));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("topic", topic)
-                    .member("queueId", queueId)
-                    .member("queueOffset", queueOffset)
-                    .member("key", key)
-                    .member("holder", holder)
-                    .member("sinceMillis", sinceMillis)
-                    .member("heldMillis", heldMillis)
-                    .member("attempts", attempts)
-                    .member("waiting", waiting)
-                    .member("lookAheadFull", isLookAheadFull)
-                    .endObject();
+            return in.as(HeldKey.class);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.lag;
 
-import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
 
 /**
  * Header of CLONE_GROUP_OFFSET (314) and of PREVIEW_CLONE_OFFSET (30052).
@@ -13,25 +13,14 @@ import io.apogeemq.remoting.command.HeaderWriter;
  * @param offline whether all topics include those that the source's members no longer subscribe to
  */
 public record CloneGroupOffsetRequestHeader(
-        String srcGroup, String destGroup, String topic, boolean offline) implements CommandHeader {
+        String srcGroup, String destGroup, @Wire.Sparse String topic, boolean offline)
+        implements BoundHeader {
 
     public CloneGroupOffsetRequestHeader {
         topic = topic.strip();
     }
 
     public static CloneGroupOffsetRequestHeader read(HeaderFields in) {
-        return new CloneGroupOffsetRequestHeader(
-                in.requireString("srcGroup"),
-                in.requireString("destGroup"),
-                in.stringOr("topic", ""),
-                in.booleanOr("offline", false));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("srcGroup", srcGroup);
-        out.put("destGroup", destGroup);
-        out.putUnlessEmpty("topic", topic);
-        out.put("offline", offline);
+        return in.as(CloneGroupOffsetRequestHeader.class);
     }
 }

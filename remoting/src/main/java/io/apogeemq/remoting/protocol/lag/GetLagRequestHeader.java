@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.lag;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 
 /**
  * Header of GET_LAG (30050). Answers come in pages, ordered by group and topic.
@@ -11,8 +10,12 @@ import io.apogeemq.remoting.command.HeaderWriter;
  * @param topic empty: all
  * @param afterGroup with {@code afterTopic} the last row of the page before; empty for the first
  */
-public record GetLagRequestHeader(String group, String topic, String afterGroup, String afterTopic)
-        implements CommandHeader {
+public record GetLagRequestHeader(
+        @Wire.Sparse String group,
+        @Wire.Sparse String topic,
+        @Wire.Sparse String afterGroup,
+        @Wire.Sparse String afterTopic)
+        implements BoundHeader {
 
     /** Asks for the first page. */
     public static GetLagRequestHeader of(String group, String topic) {
@@ -22,21 +25,5 @@ public record GetLagRequestHeader(String group, String topic, String afterGroup,
     /** Asks for the page behind a row. */
     public GetLagRequestHeader after(TopicLag last) {
         return new GetLagRequestHeader(group, topic, last.group(), last.topic());
-    }
-
-    public static GetLagRequestHeader read(HeaderFields in) {
-        return new GetLagRequestHeader(
-                in.stringOr("group", ""),
-                in.stringOr("topic", ""),
-                in.stringOr("afterGroup", ""),
-                in.stringOr("afterTopic", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.putUnlessEmpty("group", group);
-        out.putUnlessEmpty("topic", topic);
-        out.putUnlessEmpty("afterGroup", afterGroup);
-        out.putUnlessEmpty("afterTopic", afterTopic);
     }
 }

@@ -1,9 +1,7 @@
 package io.apogeemq.remoting.protocol.lag;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
 
 /**
@@ -12,20 +10,12 @@ import java.util.List;
  *
  * @param isComplete false if more groups follow
  */
-public record GroupSummaries(List<GroupSummary> groups, boolean isComplete) implements JsonBody {
+@Wire.InOrder
+public record GroupSummaries(
+        List<GroupSummary> groups,
+        @Wire.Name("complete") @Wire.Default(flag = true) boolean isComplete)
+        implements BoundBody {
     public GroupSummaries {
         groups = List.copyOf(groups);
-    }
-
-    public static GroupSummaries fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new GroupSummaries(
-                in.arrayOrEmpty("groups").toObjects(GroupSummary::read),
-                in.booleanOr("complete", true));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().objects("groups", groups).member("complete", isComplete).endObject();
     }
 }

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.lag;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,8 +12,12 @@ import java.util.stream.Stream;
  * @param consumeTps messages of these topics that were delivered a second, over the last minute
  * @param isComplete false if more follows behind the last of the topics
  */
-public record LagReport(List<TopicLag> topics, double consumeTps, boolean isComplete)
-        implements JsonBody {
+@Wire.InOrder
+public record LagReport(
+        List<TopicLag> topics,
+        @Wire.Default double consumeTps,
+        @Wire.Name("complete") @Wire.Default(flag = true) boolean isComplete)
+        implements BoundBody {
 
     public LagReport {
         topics = List.copyOf(topics);
@@ -37,19 +40,6 @@ public record LagReport(List<TopicLag> topics, double consumeTps, boolean isComp
     }
 
     public static LagReport fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new LagReport(
-                in.arrayOrEmpty("topics").toObjects(TopicLag::read),
-                in.doubleOr("consumeTps", 0),
-                in.booleanOr("complete", true));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .objects("topics", topics)
-                .member("consumeTps", consumeTps)
-                .member("complete", isComplete)
-                .endObject();
+        return WireJson.read(body, LagReport.class);
     }
 }

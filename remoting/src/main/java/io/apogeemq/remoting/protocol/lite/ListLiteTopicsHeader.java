@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.lite;
 
-import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
 
 /**
  * Header of LIST_LITE_TOPICS (30150), which is answered with a {@link LiteTopicPage}.
@@ -13,25 +13,15 @@ import io.apogeemq.remoting.command.HeaderWriter;
  * @param after empty, or the last name of the page before
  */
 public record ListLiteTopicsHeader(
-        String topic, String group, String prefix, String after, int limit)
-        implements CommandHeader {
+        String topic,
+        @Wire.Sparse String group,
+        @Wire.Sparse String prefix,
+        @Wire.Sparse String after,
+        @Wire.Default(MAX_LIMIT) int limit)
+        implements BoundHeader {
     public static final int MAX_LIMIT = 1000;
 
     public static ListLiteTopicsHeader read(HeaderFields in) {
-        return new ListLiteTopicsHeader(
-                in.requireString("topic"),
-                in.stringOr("group", ""),
-                in.stringOr("prefix", ""),
-                in.stringOr("after", ""),
-                in.intOr("limit", MAX_LIMIT));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("topic", topic);
-        out.putUnlessEmpty("group", group);
-        out.putUnlessEmpty("prefix", prefix);
-        out.putUnlessEmpty("after", after);
-        out.put("limit", limit);
+        return in.as(ListLiteTopicsHeader.class);
     }
 }

@@ -2,9 +2,8 @@ package io.apogeemq.remoting.protocol.lite;
 
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -26,10 +25,10 @@ public record LiteSubscription(
         String clientId,
         String group,
         String topic,
-        Set<String> liteTopics,
+        @Wire.Name("liteTopicSet") Set<String> liteTopics,
         Optional<OffsetOption> offsetOption,
-        long version)
-        implements JsonBody {
+        @Wire.Default long version)
+        implements BoundBody {
     private static final String LIST = "subscriptionSet";
 
     /** The names are those of the protocol. */
@@ -38,7 +37,11 @@ public record LiteSubscription(
         PARTIAL_REMOVE,
         /** Replaces the client's set. */
         COMPLETE_ADD,
-        COMPLETE_REMOVE
+        COMPLETE_REMOVE;
+
+        static Action named(String name) {
+            return LiteSubscription.named(Action.class, "action", name);
+        }
     }
 
     public LiteSubscription {
@@ -46,18 +49,7 @@ public record LiteSubscription(
     }
 
     public static List<LiteSubscription> listOf(byte[] body) {
-        return WireJson.object(body).arrayOrEmpty(LIST).toObjects(LiteSubscription::read);
-    }
-
-    public static LiteSubscription read(JsonObject in) {
-        return new LiteSubscription(
-                named(Action.class, "action", in.requireString("action")),
-                in.requireString("clientId"),
-                in.requireString("group"),
-                in.requireString("topic"),
-                new LinkedHashSet<>(in.arrayOrEmpty("liteTopicSet").toStrings()),
-                in.optional("offsetOption", OffsetOption::read),
-                in.longOr("version", 0));
+        return WireJson.object(body).arrayOrEmpty(LIST).toObjects(LiteSubscription.class);
     }
 
     static <E extends Enum<E>> E named(Class<E> type, String member, String name) {
@@ -74,16 +66,5 @@ public record LiteSubscription(
     /** A body with this change alone. */
     public byte[] toRequestBody() {
         return WireJson.bytes(out -> out.beginObject().objects(LIST, List.of(this)).endObject());
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("action", action.name())
-                .member("clientId", clientId)
-                .member("group", group)
-                .strings("liteTopicSet", liteTopics);
-        offsetOption.ifPresent(it -> out.member("offsetOption", it));
-        out.member("topic", topic).member("version", version).endObject();
     }
 }

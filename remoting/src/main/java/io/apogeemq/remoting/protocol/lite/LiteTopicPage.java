@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.lite;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
@@ -11,30 +11,17 @@ import java.util.List;
  *
  * @param total all channels of the parent there, whatever was searched for
  */
-public record LiteTopicPage(long total, List<Channel> channels, boolean isLast)
-        implements JsonBody {
+public record LiteTopicPage(
+        long total,
+        List<Channel> channels,
+        @Wire.Name("last") @Wire.Default(flag = true) boolean isLast)
+        implements BoundBody {
     /** @param readers the groups that subscribe to it or have an offset in it */
     public record Channel(
             String name, long minOffset, long maxOffset, long lastSendMillis, List<Reader> readers)
-            implements JsonBody {
+            implements BoundBody {
         public static Channel read(JsonObject in) {
-            return new Channel(
-                    in.requireString("name"),
-                    in.requireLong("minOffset"),
-                    in.requireLong("maxOffset"),
-                    in.requireLong("lastSendMillis"),
-                    in.arrayOrEmpty("readers").toObjects(Reader::read));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("lastSendMillis", lastSendMillis)
-                    .member("maxOffset", maxOffset)
-                    .member("minOffset", minOffset)
-                    .member("name", name)
-                    .objects("readers", readers)
-                    .endObject();
+            return in.as(Channel.class);
         }
     }
 
@@ -44,42 +31,13 @@ public record LiteTopicPage(long total, List<Channel> channels, boolean isLast)
      * @param lag includes the messages in flight
      */
     public record Reader(String group, long offset, long lag, long inFlight, List<String> clientIds)
-            implements JsonBody {
+            implements BoundBody {
         public static Reader read(JsonObject in) {
-            return new Reader(
-                    in.requireString("group"),
-                    in.requireLong("offset"),
-                    in.requireLong("lag"),
-                    in.requireLong("inFlight"),
-                    in.arrayOrEmpty("clientIds").toStrings());
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .strings("clientIds", clientIds)
-                    .member("group", group)
-                    .member("inFlight", inFlight)
-                    .member("lag", lag)
-                    .member("offset", offset)
-                    .endObject();
+            return in.as(Reader.class);
         }
     }
 
     public static LiteTopicPage fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new LiteTopicPage(
-                in.requireLong("total"),
-                in.arrayOrEmpty("channels").toObjects(Channel::read),
-                in.booleanOr("last", true));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .objects("channels", channels)
-                .member("last", isLast)
-                .member("total", total)
-                .endObject();
+        return WireJson.read(body, LiteTopicPage.class);
     }
 }

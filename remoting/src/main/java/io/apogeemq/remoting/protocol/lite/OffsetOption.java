@@ -1,15 +1,15 @@
 package io.apogeemq.remoting.protocol.lite;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 
 /**
  * Where a subscription begins.
  *
  * <p>Source: lite topics spec, "Requests".
  */
-public record OffsetOption(Type type, long value) implements JsonBody {
+public record OffsetOption(Type type, @Wire.Default long value) implements BoundBody {
     /** At the group's offset. */
     public static final OffsetOption GO_ON = new OffsetOption(Type.POLICY, 0);
 
@@ -24,17 +24,14 @@ public record OffsetOption(Type type, long value) implements JsonBody {
         /** So many messages before the group's offset. */
         TAIL_N,
         /** The first message that was stored at or after a time in milliseconds. Apache's broker ignores it. */
-        TIMESTAMP
+        TIMESTAMP;
+
+        static Type named(String name) {
+            return LiteSubscription.named(Type.class, "type", name);
+        }
     }
 
     public static OffsetOption read(JsonObject in) {
-        return new OffsetOption(
-                LiteSubscription.named(Type.class, "type", in.requireString("type")),
-                in.longOr("value", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().member("type", type.name()).member("value", value).endObject();
+        return in.as(OffsetOption.class);
     }
 }

@@ -1,10 +1,8 @@
 package io.apogeemq.remoting.protocol.lock;
 
 import io.apogeemq.common.topic.MessageQueue;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
-import io.apogeemq.remoting.protocol.MessageQueueJson;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
 
 /**
@@ -12,21 +10,10 @@ import java.util.List;
  *
  * <p>Source: wire spec, requests-core, "LOCK_BATCH_MQ".
  */
-public record LockBatchResponseBody(List<MessageQueue> lockOkMqSet) implements JsonBody {
+public record LockBatchResponseBody(@Wire.Name("lockOKMQSet") List<MessageQueue> lockOkMqSet)
+        implements BoundBody {
 
     public LockBatchResponseBody {
         lockOkMqSet = List.copyOf(lockOkMqSet);
-    }
-
-    public static LockBatchResponseBody fromJson(byte[] body) {
-        return new LockBatchResponseBody(
-                MessageQueueJson.readList(WireJson.object(body), "lockOKMQSet"));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject();
-        MessageQueueJson.writeList(out, "lockOKMQSet", lockOkMqSet);
-        out.endObject();
     }
 }

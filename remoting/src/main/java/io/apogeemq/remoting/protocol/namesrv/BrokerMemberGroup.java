@@ -1,12 +1,10 @@
 package io.apogeemq.remoting.protocol.namesrv;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.Collections;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,9 +14,10 @@ import java.util.TreeMap;
  *
  * <p>Source: wire spec, requests-namesrv, section 8. An unknown group has no addresses.
  */
+@Wire.Default
 public record BrokerMemberGroup(
         String cluster, String brokerName, SortedMap<Long, String> brokerAddrs)
-        implements JsonBody {
+        implements BoundBody {
 
     public BrokerMemberGroup {
         Objects.requireNonNull(cluster, "cluster");
@@ -28,17 +27,12 @@ public record BrokerMemberGroup(
 
     /** Reads the reply's body, which wraps the group. */
     public static BrokerMemberGroup fromJson(byte[] body) {
-        return read(WireJson.object(body).requireObject("brokerMemberGroup"));
+        return WireJson.object(body).requireObject("brokerMemberGroup").as(BrokerMemberGroup.class);
     }
 
     /** Reads the group itself. */
     public static BrokerMemberGroup read(JsonObject in) {
-        return new BrokerMemberGroup(
-                in.stringOr("cluster", ""),
-                in.stringOr("brokerName", ""),
-                new TreeMap<>(
-                        in.objectOrEmpty("brokerAddrs")
-                                .toMap(JsonValue::asLong, JsonValue::asString)));
+        return in.as(BrokerMemberGroup.class);
     }
 
     /** The reply's body, which wraps the group. */
@@ -46,14 +40,5 @@ public record BrokerMemberGroup(
     public byte[] toJson() {
         return WireJson.bytes(
                 out -> out.beginObject().member("brokerMemberGroup", this).endObject());
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().name("brokerAddrs").beginObject();
-        for (Map.Entry<Long, String> member : brokerAddrs.entrySet()) {
-            out.integerKey(member.getKey()).value(member.getValue());
-        }
-        out.endObject().member("brokerName", brokerName).member("cluster", cluster).endObject();
     }
 }

@@ -1,13 +1,10 @@
 package io.apogeemq.remoting.protocol.namesrv;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Body of the reply to GET_BROKER_CLUSTER_INFO (106): all broker groups, and the names per cluster.
@@ -17,7 +14,7 @@ import java.util.TreeMap;
 public record ClusterInfo(
         Map<String, BrokerData> brokerAddrTable, // by broker name
         Map<String, List<String>> clusterAddrTable) // broker names by cluster
-        implements JsonBody {
+        implements BoundBody {
 
     public ClusterInfo {
         brokerAddrTable = Map.copyOf(brokerAddrTable);
@@ -26,23 +23,6 @@ public record ClusterInfo(
 
     /** Reads the body, with quoted or unquoted broker ids. */
     public static ClusterInfo fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new ClusterInfo(
-                in.objectOrEmpty("brokerAddrTable")
-                        .toMap(key -> key.asString(), value -> BrokerData.read(value.asObject())),
-                in.objectOrEmpty("clusterAddrTable")
-                        .toMap(key -> key.asString(), value -> value.asArray().toStrings()));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .objectsByName("brokerAddrTable", brokerAddrTable)
-                .name("clusterAddrTable")
-                .beginObject();
-        for (Map.Entry<String, List<String>> cluster : new TreeMap<>(clusterAddrTable).entrySet()) {
-            out.strings(cluster.getKey(), cluster.getValue());
-        }
-        out.endObject().endObject();
+        return WireJson.read(body, ClusterInfo.class);
     }
 }

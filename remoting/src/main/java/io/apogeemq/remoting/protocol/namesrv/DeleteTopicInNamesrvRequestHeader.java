@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.namesrv;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -11,22 +10,11 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-namesrv, section 11.
  */
 public record DeleteTopicInNamesrvRequestHeader(
-        String topic, String clusterName) // empty: in every cluster
-        implements CommandHeader {
+        String topic, @Wire.Sparse String clusterName) // empty: in every cluster
+        implements BoundHeader {
 
     public DeleteTopicInNamesrvRequestHeader {
         Objects.requireNonNull(topic, "topic");
         Objects.requireNonNull(clusterName, "clusterName");
-    }
-
-    public static DeleteTopicInNamesrvRequestHeader read(HeaderFields in) {
-        return new DeleteTopicInNamesrvRequestHeader(
-                in.requireString("topic"), in.stringOr("clusterName", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("topic", topic);
-        out.putUnlessEmpty("clusterName", clusterName);
     }
 }

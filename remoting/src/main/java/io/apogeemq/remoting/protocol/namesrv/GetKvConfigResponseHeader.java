@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.namesrv;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,18 +9,9 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-namesrv, section 13.
  */
-public record GetKvConfigResponseHeader(String value) implements CommandHeader {
+public record GetKvConfigResponseHeader(@Wire.Sparse String value) implements BoundHeader {
 
     public GetKvConfigResponseHeader {
         Objects.requireNonNull(value, "value");
-    }
-
-    public static GetKvConfigResponseHeader read(HeaderFields in) {
-        return new GetKvConfigResponseHeader(in.stringOr("value", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.putUnlessEmpty("value", value);
     }
 }

@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.namesrv;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,18 +8,9 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-namesrv, section 13.
  */
-public record GetKvListByNamespaceRequestHeader(String namespace) implements CommandHeader {
+public record GetKvListByNamespaceRequestHeader(String namespace) implements BoundHeader {
 
     public GetKvListByNamespaceRequestHeader {
         Objects.requireNonNull(namespace, "namespace");
-    }
-
-    public static GetKvListByNamespaceRequestHeader read(HeaderFields in) {
-        return new GetKvListByNamespaceRequestHeader(in.requireString("namespace"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("namespace", namespace);
     }
 }

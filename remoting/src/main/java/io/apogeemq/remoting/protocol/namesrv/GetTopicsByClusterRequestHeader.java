@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.namesrv;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,18 +8,9 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-namesrv, section 10.
  */
-public record GetTopicsByClusterRequestHeader(String cluster) implements CommandHeader {
+public record GetTopicsByClusterRequestHeader(String cluster) implements BoundHeader {
 
     public GetTopicsByClusterRequestHeader {
         Objects.requireNonNull(cluster, "cluster");
-    }
-
-    public static GetTopicsByClusterRequestHeader read(HeaderFields in) {
-        return new GetTopicsByClusterRequestHeader(in.requireString("cluster"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("cluster", cluster);
     }
 }

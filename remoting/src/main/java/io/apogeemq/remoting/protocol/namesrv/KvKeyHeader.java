@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.namesrv;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,20 +8,10 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-namesrv, section 13.
  */
-public record KvKeyHeader(String namespace, String key) implements CommandHeader {
+public record KvKeyHeader(String namespace, String key) implements BoundHeader {
 
     public KvKeyHeader {
         Objects.requireNonNull(namespace, "namespace");
         Objects.requireNonNull(key, "key");
-    }
-
-    public static KvKeyHeader read(HeaderFields in) {
-        return new KvKeyHeader(in.requireString("namespace"), in.requireString("key"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("namespace", namespace);
-        out.put("key", key);
     }
 }

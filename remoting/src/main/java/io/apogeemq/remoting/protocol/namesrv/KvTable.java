@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.namesrv;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.Map;
 
 /**
@@ -12,18 +10,9 @@ import java.util.Map;
  *
  * <p>Source: wire spec, requests-namesrv, section 13; requests-admin, section 1.
  */
-public record KvTable(Map<String, String> table) implements JsonBody {
+public record KvTable(Map<String, String> table) implements BoundBody {
 
     public KvTable {
         table = Map.copyOf(table);
-    }
-
-    public static KvTable fromJson(byte[] body) {
-        return new KvTable(WireJson.object(body).objectOrEmpty("table").toTexts());
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().texts("table", table).endObject();
     }
 }

@@ -1,9 +1,7 @@
 package io.apogeemq.remoting.protocol.namesrv;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,8 +12,9 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-namesrv, section 10.
  */
 public record TopicList(
-        List<String> topicList, String brokerAddr) // ip:port of any broker; empty: none
-        implements JsonBody {
+        List<String> topicList,
+        @Wire.Sparse String brokerAddr) // ip:port of any broker; empty: none
+        implements BoundBody {
 
     public TopicList {
         topicList = List.copyOf(topicList);
@@ -27,19 +26,5 @@ public record TopicList(
         List<String> list = new ArrayList<>();
         topics.forEach(list::add);
         return new TopicList(list, "");
-    }
-
-    public static TopicList fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new TopicList(
-                in.arrayOrEmpty("topicList").toStrings(), in.stringOr("brokerAddr", ""));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .memberUnlessEmpty("brokerAddr", brokerAddr)
-                .strings("topicList", topicList)
-                .endObject();
     }
 }

@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.namesrv;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,18 +8,9 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-namesrv, section 12.
  */
-public record WritePermRequestHeader(String brokerName) implements CommandHeader {
+public record WritePermRequestHeader(String brokerName) implements BoundHeader {
 
     public WritePermRequestHeader {
         Objects.requireNonNull(brokerName, "brokerName");
-    }
-
-    public static WritePermRequestHeader read(HeaderFields in) {
-        return new WritePermRequestHeader(in.requireString("brokerName"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("brokerName", brokerName);
     }
 }

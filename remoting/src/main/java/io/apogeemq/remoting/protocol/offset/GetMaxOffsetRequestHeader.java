@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.offset;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,24 +9,11 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-core, "GET_MAX_OFFSET".
  */
-public record GetMaxOffsetRequestHeader(String topic, int queueId, boolean committed)
-        implements CommandHeader {
+public record GetMaxOffsetRequestHeader(
+        String topic, int queueId, @Wire.Default(flag = true) boolean committed)
+        implements BoundHeader {
 
     public GetMaxOffsetRequestHeader {
         Objects.requireNonNull(topic, "topic");
-    }
-
-    public static GetMaxOffsetRequestHeader read(HeaderFields in) {
-        return new GetMaxOffsetRequestHeader(
-                in.requireString("topic"),
-                in.requireInt("queueId"),
-                in.booleanOr("committed", true));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("topic", topic);
-        out.put("queueId", queueId);
-        out.put("committed", committed);
     }
 }

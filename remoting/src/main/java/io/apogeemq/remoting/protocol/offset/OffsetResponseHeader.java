@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.offset;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 
 /**
  * Header of the replies to QUERY_CONSUMER_OFFSET (14), SEARCH_OFFSET_BY_TIMESTAMP (29),
@@ -10,14 +8,4 @@ import io.apogeemq.remoting.command.HeaderWriter;
  *
  * <p>Source: wire spec, requests-core, "Offsets".
  */
-public record OffsetResponseHeader(long offset) implements CommandHeader {
-
-    public static OffsetResponseHeader read(HeaderFields in) {
-        return new OffsetResponseHeader(in.requireLong("offset"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("offset", offset);
-    }
-}
+public record OffsetResponseHeader(long offset) implements BoundHeader {}

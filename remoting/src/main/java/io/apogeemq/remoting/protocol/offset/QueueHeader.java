@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.offset;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,19 +8,9 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-core, "GET_MAX_OFFSET".
  */
-public record QueueHeader(String topic, int queueId) implements CommandHeader {
+public record QueueHeader(String topic, int queueId) implements BoundHeader {
 
     public QueueHeader {
         Objects.requireNonNull(topic, "topic");
-    }
-
-    public static QueueHeader read(HeaderFields in) {
-        return new QueueHeader(in.requireString("topic"), in.requireInt("queueId"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("topic", topic);
-        out.put("queueId", queueId);
     }
 }

@@ -1,13 +1,14 @@
 package io.apogeemq.remoting.protocol.query;
 
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * What has become of a message, as the reply to GET_MESSAGE_STATES (30141) lists it. A message has one state of its
@@ -19,11 +20,12 @@ import java.util.stream.Stream;
  * @param maxRetries 0 if it is not known
  * @param copyId offset id of the newest record, which the state describes
  */
+@Wire.Default
 public record MessageState(
         Kind kind, String group, long dueMillis, int retry, int maxRetries, String copyId)
-        implements JsonBody {
+        implements BoundBody {
     /** The states. */
-    public enum Kind {
+    public enum Kind implements WireEnum.Renamed {
         /** Consumers can get it. */
         IN_TOPIC,
         WAITING,
@@ -53,7 +55,12 @@ public record MessageState(
         /** Only the master knows, or only a later release. */
         UNKNOWN;
 
-        private String wireName() {
+        static Kind named(String name) {
+            return WireEnum.constantOr(name, UNKNOWN);
+        }
+
+        @Override
+        public String wireName() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
@@ -73,28 +80,6 @@ public record MessageState(
     }
 
     public static MessageState read(JsonObject in) {
-        String kind = in.stringOr("kind", "");
-        return new MessageState(
-                Stream.of(Kind.values())
-                        .filter(it -> it.wireName().equals(kind))
-                        .findAny()
-                        .orElse(Kind.UNKNOWN),
-                in.stringOr("group", ""),
-                in.longOr("dueMillis", 0),
-                in.intOr("retry", 0),
-                in.intOr("maxRetries", 0),
-                in.stringOr("copyId", ""));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("copyId", copyId)
-                .member("dueMillis", dueMillis)
-                .member("group", group)
-                .member("kind", kind.wireName())
-                .member("maxRetries", maxRetries)
-                .member("retry", retry)
-                .endObject();
+        return in.as(MessageState.class);
     }
 }

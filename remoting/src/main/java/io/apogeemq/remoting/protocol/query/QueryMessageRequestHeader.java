@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.query;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -16,35 +15,13 @@ public record QueryMessageRequestHeader(
         int maxNum,
         long beginTimestamp,
         long endTimestamp,
-        boolean uniqueKeyQuery,
-        String indexType) // K, U or T; 5.4 only
-        implements CommandHeader {
+        @Wire.Name("_UNIQUE_KEY_QUERY") boolean uniqueKeyQuery,
+        @Wire.Sparse String indexType) // K, U or T; 5.4 only
+        implements BoundHeader {
 
     public QueryMessageRequestHeader {
         Objects.requireNonNull(topic, "topic");
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(indexType, "indexType");
-    }
-
-    public static QueryMessageRequestHeader read(HeaderFields in) {
-        return new QueryMessageRequestHeader(
-                in.requireString("topic"),
-                in.requireString("key"),
-                in.requireInt("maxNum"),
-                in.requireLong("beginTimestamp"),
-                in.requireLong("endTimestamp"),
-                in.booleanOr("_UNIQUE_KEY_QUERY", false),
-                in.stringOr("indexType", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("topic", topic);
-        out.put("key", key);
-        out.put("maxNum", maxNum);
-        out.put("beginTimestamp", beginTimestamp);
-        out.put("endTimestamp", endTimestamp);
-        out.put("_UNIQUE_KEY_QUERY", uniqueKeyQuery);
-        out.putUnlessEmpty("indexType", indexType);
     }
 }

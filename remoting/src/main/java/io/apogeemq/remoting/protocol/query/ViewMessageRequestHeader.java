@@ -1,8 +1,9 @@
 package io.apogeemq.remoting.protocol.query;
 
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
 import java.util.Objects;
 
 /**
@@ -11,15 +12,11 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-core, "VIEW_MESSAGE_BY_ID".
  */
 public record ViewMessageRequestHeader(
-        String topic, long offset) // physical offset of the record in the CommitLog
-        implements CommandHeader {
+        @Wire.Sparse String topic, long offset) // physical offset of the record in the CommitLog
+        implements BoundHeader {
 
     public ViewMessageRequestHeader {
         Objects.requireNonNull(topic, "topic");
-    }
-
-    public static ViewMessageRequestHeader read(HeaderFields in) {
-        return new ViewMessageRequestHeader(in.stringOr("topic", ""), in.requireLong("offset"));
     }
 
     /** Whether a request asks for the record as it is in the log, and not for a message of a packed batch. */
@@ -33,11 +30,5 @@ public record ViewMessageRequestHeader(
             write(out);
             out.put("stored", true);
         };
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.putUnlessEmpty("topic", topic);
-        out.put("offset", offset);
     }
 }

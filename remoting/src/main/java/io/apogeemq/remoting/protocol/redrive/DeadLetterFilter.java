@@ -3,9 +3,9 @@ package io.apogeemq.remoting.protocol.redrive;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import java.util.Objects;
 import java.util.Set;
 
@@ -18,9 +18,14 @@ import java.util.Set;
  * @param beginMillis first time at which it became a dead letter
  * @param endMillis last time, inclusive
  */
+@Wire.Default
 public record DeadLetterFilter(
-        Set<String> ids, String key, String originTopic, long beginMillis, long endMillis)
-        implements JsonBody {
+        Set<String> ids,
+        String key,
+        String originTopic,
+        long beginMillis,
+        @Wire.Default(Long.MAX_VALUE) long endMillis)
+        implements BoundBody {
 
     /** Selects all dead letters. */
     public static final DeadLetterFilter ALL =
@@ -55,22 +60,6 @@ public record DeadLetterFilter(
     }
 
     public static DeadLetterFilter read(JsonObject in) {
-        return new DeadLetterFilter(
-                Set.copyOf(in.arrayOrEmpty("ids").toStrings()),
-                in.stringOr("key", ""),
-                in.stringOr("originTopic", ""),
-                in.longOr("beginMillis", 0),
-                in.longOr("endMillis", Long.MAX_VALUE));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("beginMillis", beginMillis)
-                .member("endMillis", endMillis)
-                .strings("ids", ids)
-                .member("key", key)
-                .member("originTopic", originTopic)
-                .endObject();
+        return in.as(DeadLetterFilter.class);
     }
 }

@@ -1,16 +1,16 @@
 package io.apogeemq.remoting.protocol.redrive;
 
 import io.apogeemq.common.message.MessageExt;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 
 /**
  * Body of the reply to GET_DEAD_LETTER_STATES (30007): the dead letters of a group on one broker. They are all in the first
  * queue of their topic. The request has the header of GET_CONSUMER_CONNECTION_LIST.
  */
-public record LetterQueue(long minOffset, long maxOffset, LetterStates states) implements JsonBody {
+public record LetterQueue(long minOffset, long maxOffset, @Wire.Default LetterStates states)
+        implements BoundBody {
     public static final LetterQueue EMPTY = new LetterQueue(0, 0, LetterStates.ALL_OPEN);
 
     public long stored() {
@@ -30,19 +30,6 @@ public record LetterQueue(long minOffset, long maxOffset, LetterStates states) i
     }
 
     public static LetterQueue fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new LetterQueue(
-                in.requireLong("minOffset"),
-                in.requireLong("maxOffset"),
-                LetterStates.parse(in.stringOr("states", "")));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("maxOffset", maxOffset)
-                .member("minOffset", minOffset)
-                .member("states", states.toString())
-                .endObject();
+        return WireJson.read(body, LetterQueue.class);
     }
 }

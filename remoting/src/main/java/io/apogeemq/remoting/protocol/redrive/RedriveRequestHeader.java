@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.redrive;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -12,7 +10,7 @@ import java.util.Objects;
  * @param action {@link #START}, {@link #FETCH}, {@link #START_OPEN}, {@link #STATUS} or {@link #STOP}
  * @param group group whose dead letters are meant
  */
-public record RedriveRequestHeader(String action, String group) implements CommandHeader {
+public record RedriveRequestHeader(String action, String group) implements BoundHeader {
 
     /** Start a redrive; the body is a {@link RedriveOrder}. Answered with the new redrive. */
     public static final String START = "start";
@@ -32,15 +30,5 @@ public record RedriveRequestHeader(String action, String group) implements Comma
     public RedriveRequestHeader {
         Objects.requireNonNull(action, "action");
         Objects.requireNonNull(group, "group");
-    }
-
-    public static RedriveRequestHeader read(HeaderFields in) {
-        return new RedriveRequestHeader(in.requireString("action"), in.requireString("group"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("action", action);
-        out.put("group", group);
     }
 }

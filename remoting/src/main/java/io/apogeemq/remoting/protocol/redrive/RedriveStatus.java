@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.redrive;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.Objects;
 
@@ -23,17 +23,17 @@ import java.util.Objects;
 public record RedriveStatus(
         long id,
         RedriveOrder order,
-        String requestedBy,
-        long beganMillis,
-        long endedMillis,
+        @Wire.Default String requestedBy,
+        @Wire.Default long beganMillis,
+        @Wire.Default long endedMillis,
         boolean complete,
         long nextOffset,
         long endOffset,
         long copiesFrom,
-        long sent,
-        long skipped,
-        String problem)
-        implements JsonBody {
+        @Wire.Default long sent,
+        @Wire.Default long skipped,
+        @Wire.Default String problem)
+        implements BoundBody {
 
     public RedriveStatus {
         Objects.requireNonNull(order, "order");
@@ -46,40 +46,10 @@ public record RedriveStatus(
     }
 
     public static RedriveStatus fromJson(byte[] body) {
-        return read(WireJson.object(body));
+        return WireJson.read(body, RedriveStatus.class);
     }
 
     public static RedriveStatus read(JsonObject in) {
-        return new RedriveStatus(
-                in.requireLong("id"),
-                RedriveOrder.read(in.requireObject("order")),
-                in.stringOr("requestedBy", ""),
-                in.longOr("beganMillis", 0),
-                in.longOr("endedMillis", 0),
-                in.booleanOr("complete", false),
-                in.requireLong("nextOffset"),
-                in.requireLong("endOffset"),
-                in.requireLong("copiesFrom"),
-                in.longOr("sent", 0),
-                in.longOr("skipped", 0),
-                in.stringOr("problem", ""));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("beganMillis", beganMillis)
-                .member("complete", complete)
-                .member("copiesFrom", copiesFrom)
-                .member("endOffset", endOffset)
-                .member("endedMillis", endedMillis)
-                .member("id", id)
-                .member("nextOffset", nextOffset)
-                .member("order", order)
-                .member("problem", problem)
-                .member("requestedBy", requestedBy)
-                .member("sent", sent)
-                .member("skipped", skipped)
-                .endObject();
+        return in.as(RedriveStatus.class);
     }
 }

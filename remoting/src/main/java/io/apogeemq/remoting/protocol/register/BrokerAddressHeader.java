@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.register;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -12,27 +10,11 @@ import java.util.Objects;
  */
 public record BrokerAddressHeader(
         String brokerName, String brokerAddr, String clusterName, long brokerId)
-        implements CommandHeader {
+        implements BoundHeader {
 
     public BrokerAddressHeader {
         Objects.requireNonNull(brokerName, "brokerName");
         Objects.requireNonNull(brokerAddr, "brokerAddr");
         Objects.requireNonNull(clusterName, "clusterName");
-    }
-
-    public static BrokerAddressHeader read(HeaderFields in) {
-        return new BrokerAddressHeader(
-                in.requireString("brokerName"),
-                in.requireString("brokerAddr"),
-                in.requireString("clusterName"),
-                in.requireLong("brokerId"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("brokerName", brokerName);
-        out.put("brokerAddr", brokerAddr);
-        out.put("clusterName", clusterName);
-        out.put("brokerId", brokerId);
     }
 }

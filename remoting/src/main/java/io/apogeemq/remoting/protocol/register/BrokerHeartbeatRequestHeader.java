@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.register;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -14,13 +13,14 @@ public record BrokerHeartbeatRequestHeader(
         String clusterName,
         String brokerAddr,
         String brokerName,
-        long brokerId,
-        int epoch,
-        long maxOffset,
-        long confirmOffset,
-        long heartbeatTimeoutMillis, // "Mills" on the wire
-        int electionPriority)
-        implements CommandHeader {
+        @Wire.Default(NO_VALUE) @Wire.Sparse long brokerId,
+        @Wire.Default(NO_VALUE) @Wire.Sparse int epoch,
+        @Wire.Default(NO_VALUE) @Wire.Sparse long maxOffset,
+        @Wire.Default(NO_VALUE) @Wire.Sparse long confirmOffset,
+        @Wire.Name("heartbeatTimeoutMills") @Wire.Default(NO_VALUE) @Wire.Sparse
+                long heartbeatTimeoutMillis, // "Mills" on the wire
+        @Wire.Default(NO_VALUE) @Wire.Sparse int electionPriority)
+        implements BoundHeader {
 
     /** The sender omitted the number. */
     public static final int NO_VALUE = -1;
@@ -29,31 +29,5 @@ public record BrokerHeartbeatRequestHeader(
         Objects.requireNonNull(clusterName, "clusterName");
         Objects.requireNonNull(brokerAddr, "brokerAddr");
         Objects.requireNonNull(brokerName, "brokerName");
-    }
-
-    public static BrokerHeartbeatRequestHeader read(HeaderFields in) {
-        return new BrokerHeartbeatRequestHeader(
-                in.requireString("clusterName"),
-                in.requireString("brokerAddr"),
-                in.requireString("brokerName"),
-                in.longOr("brokerId", NO_VALUE),
-                in.intOr("epoch", NO_VALUE),
-                in.longOr("maxOffset", NO_VALUE),
-                in.longOr("confirmOffset", NO_VALUE),
-                in.longOr("heartbeatTimeoutMills", NO_VALUE),
-                in.intOr("electionPriority", NO_VALUE));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("clusterName", clusterName);
-        out.put("brokerAddr", brokerAddr);
-        out.put("brokerName", brokerName);
-        out.putUnless("brokerId", brokerId, NO_VALUE);
-        out.putUnless("epoch", epoch, NO_VALUE);
-        out.putUnless("maxOffset", maxOffset, NO_VALUE);
-        out.putUnless("confirmOffset", confirmOffset, NO_VALUE);
-        out.putUnless("heartbeatTimeoutMills", heartbeatTimeoutMillis, NO_VALUE);
-        out.putUnless("electionPriority", electionPriority, NO_VALUE);
     }
 }

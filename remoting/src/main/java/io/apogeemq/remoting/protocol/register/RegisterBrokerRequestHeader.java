@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.register;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -17,15 +16,16 @@ public record RegisterBrokerRequestHeader(
         String clusterName,
         String haServerAddr,
         long brokerId, // 0: master
-        long heartbeatTimeoutMillis,
+        @Wire.Default(NO_TIMEOUT) @Wire.Sparse long heartbeatTimeoutMillis,
         boolean enableActingMaster,
         boolean compressed,
-        int bodyCrc32, // 0: not checked
-        String zoneName,
-        boolean allTopics, // the body has all topics of the broker
-        long startMillis, // of the broker; tells a restart from a new connection
-        String externalAddr) // host:port for clients in another network; empty: none
-        implements CommandHeader {
+        @Wire.Default int bodyCrc32, // 0: not checked
+        @Wire.Name("__ZONE_NAME") @Wire.Sparse String zoneName,
+        @Wire.Sparse boolean allTopics, // the body has all topics of the broker
+        @Wire.Default(UNKNOWN_START) @Wire.Sparse
+                long startMillis, // of the broker; tells a restart from a new connection
+        @Wire.Sparse String externalAddr) // host:port for clients in another network; empty: none
+        implements BoundHeader {
 
     /** The name server's default applies. */
     public static final long NO_TIMEOUT = -1;
@@ -40,41 +40,5 @@ public record RegisterBrokerRequestHeader(
         Objects.requireNonNull(haServerAddr, "haServerAddr");
         Objects.requireNonNull(zoneName, "zoneName");
         Objects.requireNonNull(externalAddr, "externalAddr");
-    }
-
-    public static RegisterBrokerRequestHeader read(HeaderFields in) {
-        return new RegisterBrokerRequestHeader(
-                in.requireString("brokerName"),
-                in.requireString("brokerAddr"),
-                in.requireString("clusterName"),
-                in.requireString("haServerAddr"),
-                in.requireLong("brokerId"),
-                in.longOr("heartbeatTimeoutMillis", NO_TIMEOUT),
-                in.booleanOr("enableActingMaster", false),
-                in.booleanOr("compressed", false),
-                in.intOr("bodyCrc32", 0),
-                in.stringOr("__ZONE_NAME", ""),
-                in.booleanOr("allTopics", false),
-                in.longOr("startMillis", UNKNOWN_START),
-                in.stringOr("externalAddr", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("brokerName", brokerName);
-        out.put("brokerAddr", brokerAddr);
-        out.put("clusterName", clusterName);
-        out.put("haServerAddr", haServerAddr);
-        out.put("brokerId", brokerId);
-        out.putUnless("heartbeatTimeoutMillis", heartbeatTimeoutMillis, NO_TIMEOUT);
-        out.put("enableActingMaster", enableActingMaster);
-        out.put("compressed", compressed);
-        out.put("bodyCrc32", bodyCrc32);
-        out.putUnlessEmpty("__ZONE_NAME", zoneName);
-        if (allTopics) {
-            out.put("allTopics", true);
-        }
-        out.putUnless("startMillis", startMillis, UNKNOWN_START);
-        out.putUnlessEmpty("externalAddr", externalAddr);
     }
 }

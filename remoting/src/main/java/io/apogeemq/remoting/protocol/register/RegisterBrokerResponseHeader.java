@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.register;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,22 +9,11 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-namesrv, section 2.
  */
-public record RegisterBrokerResponseHeader(String haServerAddr, String masterAddr)
-        implements CommandHeader {
+public record RegisterBrokerResponseHeader(
+        @Wire.Sparse String haServerAddr, @Wire.Sparse String masterAddr) implements BoundHeader {
 
     public RegisterBrokerResponseHeader {
         Objects.requireNonNull(haServerAddr, "haServerAddr");
         Objects.requireNonNull(masterAddr, "masterAddr");
-    }
-
-    public static RegisterBrokerResponseHeader read(HeaderFields in) {
-        return new RegisterBrokerResponseHeader(
-                in.stringOr("haServerAddr", ""), in.stringOr("masterAddr", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.putUnlessEmpty("haServerAddr", haServerAddr);
-        out.putUnlessEmpty("masterAddr", masterAddr);
     }
 }

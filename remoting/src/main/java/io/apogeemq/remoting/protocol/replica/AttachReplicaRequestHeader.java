@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.replica;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -19,36 +18,14 @@ public record AttachReplicaRequestHeader(
         String brokerName,
         long brokerId,
         String brokerAddr,
-        int masterEpoch,
+        @Wire.Default int masterEpoch,
         long logEnd,
-        boolean isAtEnd)
-        implements CommandHeader {
+        @Wire.Name("atEnd") boolean isAtEnd)
+        implements BoundHeader {
 
     public AttachReplicaRequestHeader {
         Objects.requireNonNull(clusterName, "clusterName");
         Objects.requireNonNull(brokerName, "brokerName");
         Objects.requireNonNull(brokerAddr, "brokerAddr");
-    }
-
-    public static AttachReplicaRequestHeader read(HeaderFields in) {
-        return new AttachReplicaRequestHeader(
-                in.requireString("clusterName"),
-                in.requireString("brokerName"),
-                in.requireLong("brokerId"),
-                in.requireString("brokerAddr"),
-                in.intOr("masterEpoch", 0),
-                in.requireLong("logEnd"),
-                in.booleanOr("atEnd", false));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("clusterName", clusterName);
-        out.put("brokerName", brokerName);
-        out.put("brokerId", brokerId);
-        out.put("brokerAddr", brokerAddr);
-        out.put("masterEpoch", masterEpoch);
-        out.put("logEnd", logEnd);
-        out.put("atEnd", isAtEnd);
     }
 }

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.replica;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -25,9 +24,9 @@ public record AttachReplicaResponseHeader(
         int fileBytes,
         String haAddress,
         long ticket,
-        boolean isSynchronous,
+        @Wire.Name("synchronous") boolean isSynchronous,
         boolean takesProof)
-        implements CommandHeader {
+        implements BoundHeader {
 
     /** No record is shared, or none was sent. */
     public static final int NONE = -1;
@@ -37,29 +36,5 @@ public record AttachReplicaResponseHeader(
 
     public AttachReplicaResponseHeader {
         Objects.requireNonNull(haAddress, "haAddress");
-    }
-
-    public static AttachReplicaResponseHeader read(HeaderFields in) {
-        return new AttachReplicaResponseHeader(
-                in.requireInt("shared"),
-                in.requireLong("logStart"),
-                in.requireLong("logEnd"),
-                in.requireInt("fileBytes"),
-                in.requireString("haAddress"),
-                in.requireLong("ticket"),
-                in.booleanOr("synchronous", false),
-                in.booleanOr("takesProof", false));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("shared", shared);
-        out.put("logStart", logStart);
-        out.put("logEnd", logEnd);
-        out.put("fileBytes", fileBytes);
-        out.put("haAddress", haAddress);
-        out.put("ticket", ticket);
-        out.put("synchronous", isSynchronous);
-        out.put("takesProof", takesProof);
     }
 }

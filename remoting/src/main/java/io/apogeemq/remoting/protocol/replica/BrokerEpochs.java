@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.replica;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.Objects;
@@ -14,29 +14,26 @@ import java.util.Objects;
  *
  * @param logEnd end of the broker's log
  */
+@Wire.Default
+@Wire.InOrder
 public record BrokerEpochs(
-        String clusterName, String brokerName, long brokerId, long logEnd, List<Epoch> epochs)
-        implements JsonBody {
+        String clusterName,
+        String brokerName,
+        long brokerId,
+        @Wire.Name("maxOffset") long logEnd,
+        @Wire.Name("epochList") List<Epoch> epochs)
+        implements BoundBody {
 
     /** End of the last epoch, which is still open. */
     public static final long OPEN = Long.MAX_VALUE;
 
     /** A master's term. It has written the log from the start to before the end. */
-    public record Epoch(int number, long startOffset, long endOffset) implements JsonBody {
+    @Wire.InOrder
+    public record Epoch(
+            @Wire.Name("epoch") int number, long startOffset, @Wire.Default(OPEN) long endOffset)
+            implements BoundBody {
         public static Epoch read(JsonObject in) {
-            return new Epoch(
-                    in.requireInt("epoch"),
-                    in.requireLong("startOffset"),
-                    in.longOr("endOffset", OPEN));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .member("epoch", number)
-                    .member("startOffset", startOffset)
-                    .member("endOffset", endOffset)
-                    .endObject();
+            return in.as(Epoch.class);
         }
     }
 
@@ -47,23 +44,6 @@ public record BrokerEpochs(
     }
 
     public static BrokerEpochs fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new BrokerEpochs(
-                in.stringOr("clusterName", ""),
-                in.stringOr("brokerName", ""),
-                in.longOr("brokerId", 0),
-                in.longOr("maxOffset", 0),
-                in.arrayOrEmpty("epochList").toObjects(Epoch::read));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("clusterName", clusterName)
-                .member("brokerName", brokerName)
-                .member("brokerId", brokerId)
-                .member("maxOffset", logEnd)
-                .objects("epochList", epochs)
-                .endObject();
+        return WireJson.read(body, BrokerEpochs.class);
     }
 }

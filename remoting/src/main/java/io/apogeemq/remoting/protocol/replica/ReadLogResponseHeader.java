@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.replica;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 
 /**
  * Header of the reply to READ_LOG (30034). The body has unverified bytes of the log; none if the member lacks the
@@ -13,21 +11,7 @@ import io.apogeemq.remoting.command.HeaderWriter;
  * @param confirmedEnd how far the member knows that epoch to be confirmed
  */
 public record ReadLogResponseHeader(int epoch, long epochStart, long confirmedEnd)
-        implements CommandHeader {
-
-    public static ReadLogResponseHeader read(HeaderFields in) {
-        return new ReadLogResponseHeader(
-                in.requireInt("epoch"),
-                in.requireLong("epochStart"),
-                in.requireLong("confirmedEnd"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("epoch", epoch);
-        out.put("epochStart", epochStart);
-        out.put("confirmedEnd", confirmedEnd);
-    }
+        implements BoundHeader {
 
     /**
      * The offset below which both members have confirmed the same history; 0 if they differ in the epoch. Also 0 without

@@ -2,9 +2,8 @@ package io.apogeemq.remoting.protocol.replica;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import java.util.Optional;
  * @param following present if it is a standby
  * @param standbys those that are connected to it
  */
+@Wire.InOrder
 public record SiteStatus(
         String site,
         List<String> nameServers,
@@ -24,7 +24,7 @@ public record SiteStatus(
         SiteSwitch lastSwitch,
         Optional<Following> following,
         List<Standby> standbys)
-        implements JsonBody {
+        implements BoundBody {
     /** In GET_SITE_STATUS, it asks for the broker names of the other site. The reply has them, separated by ';'. */
     public static final String NAMES_FIELD = "otherBrokerNames";
 
@@ -40,14 +40,17 @@ public record SiteStatus(
      * @param millisBehind since that time, or since it became a standby if it has nothing
      * @param problems what a promotion would lose, or what would keep users out after it
      */
+    @Wire.Default
+    @Wire.InOrder
     public record Following(
             String master,
-            boolean isConnected,
+            @Wire.Name("connected") boolean isConnected,
             String state,
             long bytesBehind,
             long completeMillis,
             long millisBehind,
-            List<String> problems) {
+            List<String> problems)
+            implements BoundBody {
         public Following {
             problems = List.copyOf(problems);
         }
@@ -59,7 +62,9 @@ public record SiteStatus(
     }
 
     /** A standby as the active site sees it. */
-    public record Standby(String address, long bytesBehind, long millisBehind) {}
+    public record Standby(
+            String address, @Wire.Default long bytesBehind, @Wire.Default long millisBehind)
+            implements BoundBody {}
 
     public SiteStatus {
         requireNonNull(site, "site");
@@ -74,63 +79,6 @@ public record SiteStatus(
     }
 
     public static SiteStatus fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new SiteStatus(
-                in.requireString("site"),
-                in.arrayOrEmpty("nameServers").toStrings(),
-                in.requireLong("logEnd"),
-                SiteSwitch.read(in.requireObject("lastSwitch")),
-                in.has("following")
-                        ? Optional.of(readFollowing(in.requireObject("following")))
-                        : Optional.empty(),
-                in.arrayOrEmpty("standbys").toList(it -> readStandby(it.asObject())));
-    }
-
-    private static Following readFollowing(JsonObject in) {
-        return new Following(
-                in.stringOr("master", ""),
-                in.booleanOr("connected", false),
-                in.stringOr("state", ""),
-                in.longOr("bytesBehind", 0),
-                in.longOr("completeMillis", 0),
-                in.longOr("millisBehind", 0),
-                in.arrayOrEmpty("problems").toStrings());
-    }
-
-    private static Standby readStandby(JsonObject in) {
-        return new Standby(
-                in.requireString("address"),
-                in.longOr("bytesBehind", 0),
-                in.longOr("millisBehind", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("site", site)
-                .strings("nameServers", nameServers)
-                .member("logEnd", logEnd)
-                .member("lastSwitch", lastSwitch);
-        following.ifPresent(
-                it ->
-                        out.name("following")
-                                .beginObject()
-                                .member("master", it.master)
-                                .member("connected", it.isConnected)
-                                .member("state", it.state)
-                                .member("bytesBehind", it.bytesBehind)
-                                .member("completeMillis", it.completeMillis)
-                                .member("millisBehind", it.millisBehind)
-                                .strings("problems", it.problems)
-                                .endObject());
-        out.name("standbys").beginArray();
-        for (Standby standby : standbys) {
-            out.beginObject()
-                    .member("address", standby.address)
-                    .member("bytesBehind", standby.bytesBehind)
-                    .member("millisBehind", standby.millisBehind)
-                    .endObject();
-        }
-        out.endArray().endObject();
+        return WireJson.read(body, SiteStatus.class);
     }
 }

@@ -1,11 +1,9 @@
 package io.apogeemq.remoting.protocol.route;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
 import java.util.Collections;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -17,12 +15,12 @@ import java.util.TreeMap;
  * <p>Source: wire spec, requests-core, "Route". Acting masters and zones are unknown to 4.x.
  */
 public record BrokerData(
-        String cluster,
+        @Wire.Default String cluster,
         String brokerName,
         SortedMap<Long, String> brokerAddrs, // ip:port by broker id
         boolean enableActingMaster,
-        String zoneName) // empty: none
-        implements JsonBody {
+        @Wire.Sparse String zoneName) // empty: none
+        implements BoundBody {
 
     /** Broker id of the master. */
     public static final long MASTER_ID = 0;
@@ -42,32 +40,11 @@ public record BrokerData(
 
     /** Accepts quoted and unquoted broker ids. */
     public static BrokerData read(JsonObject in) {
-        return new BrokerData(
-                in.stringOr("cluster", ""),
-                in.requireString("brokerName"),
-                new TreeMap<>(
-                        in.objectOrEmpty("brokerAddrs")
-                                .toMap(JsonValue::asLong, JsonValue::asString)),
-                in.booleanOr("enableActingMaster", false),
-                in.stringOr("zoneName", ""));
+        return in.as(BrokerData.class);
     }
 
     /** The address of the master. */
     public Optional<String> masterAddress() {
         return Optional.ofNullable(brokerAddrs.get(MASTER_ID));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().name("brokerAddrs").beginObject();
-        for (Map.Entry<Long, String> member : brokerAddrs.entrySet()) {
-            out.integerKey(member.getKey()).value(member.getValue());
-        }
-        out.endObject()
-                .member("brokerName", brokerName)
-                .member("cluster", cluster)
-                .member("enableActingMaster", enableActingMaster)
-                .memberUnlessEmpty("zoneName", zoneName)
-                .endObject();
     }
 }

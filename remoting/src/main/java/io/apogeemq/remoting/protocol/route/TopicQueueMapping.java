@@ -1,11 +1,9 @@
 package io.apogeemq.remoting.protocol.route;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
 import java.util.Collections;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,15 +14,16 @@ import java.util.TreeMap;
  * <p>Source: wire spec, requests-namesrv, section 6. ApogeeMQ brokers have no static topics; name
  * servers forward what other brokers register.
  */
+@Wire.Default
 public record TopicQueueMapping(
-        String brokerName,
+        @Wire.Name("bname") String brokerName,
         String topic,
         int totalQueues,
-        String scope,
-        long epoch,
+        @Wire.Default(text = "__global__") String scope,
+        @Wire.Default(-1) long epoch,
         boolean dirty,
         SortedMap<Integer, Integer> currIdMap) // logical queue id to queue id on the broker
-        implements JsonBody {
+        implements BoundBody {
 
     public TopicQueueMapping {
         Objects.requireNonNull(brokerName, "brokerName");
@@ -34,29 +33,6 @@ public record TopicQueueMapping(
     }
 
     public static TopicQueueMapping read(JsonObject in) {
-        return new TopicQueueMapping(
-                in.stringOr("bname", ""),
-                in.stringOr("topic", ""),
-                in.intOr("totalQueues", 0),
-                in.stringOr("scope", "__global__"),
-                in.longOr("epoch", -1),
-                in.booleanOr("dirty", false),
-                new TreeMap<>(
-                        in.objectOrEmpty("currIdMap").toMap(JsonValue::asInt, JsonValue::asInt)));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().member("bname", brokerName).name("currIdMap").beginObject();
-        for (Map.Entry<Integer, Integer> queue : currIdMap.entrySet()) {
-            out.integerKey(queue.getKey()).value(queue.getValue());
-        }
-        out.endObject()
-                .member("dirty", dirty)
-                .member("epoch", epoch)
-                .member("scope", scope)
-                .member("topic", topic)
-                .member("totalQueues", totalQueues)
-                .endObject();
+        return in.as(TopicQueueMapping.class);
     }
 }

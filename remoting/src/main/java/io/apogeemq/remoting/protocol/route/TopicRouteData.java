@@ -1,14 +1,13 @@
 package io.apogeemq.remoting.protocol.route;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 
 /**
  * The route of a topic: its queues on each broker, and the addresses of the brokers. Body of the
@@ -18,12 +17,12 @@ import java.util.TreeMap;
  * unless they ask for standard JSON.
  */
 public record TopicRouteData(
-        String orderTopicConf, // broker:queues;broker:queues; empty: none
+        @Wire.Sparse String orderTopicConf, // broker:queues;broker:queues; empty: none
         List<QueueData> queueDatas,
         List<BrokerData> brokerDatas,
         Map<String, List<String>> filterServerTable, // by broker address
-        Map<String, TopicQueueMapping> topicQueueMappingByBroker) // static topics only
-        implements JsonBody {
+        @Wire.Sparse Map<String, TopicQueueMapping> topicQueueMappingByBroker) // static topics only
+        implements BoundBody {
 
     private static final int MAX_FIXED_QUEUES = 65_536;
 
@@ -42,20 +41,11 @@ public record TopicRouteData(
 
     /** Reads a body that is a route, in either form. */
     public static TopicRouteData fromJson(byte[] body) {
-        return read(WireJson.object(body));
+        return WireJson.read(body, TopicRouteData.class);
     }
 
     public static TopicRouteData read(JsonObject in) {
-        return new TopicRouteData(
-                in.stringOr("orderTopicConf", ""),
-                in.arrayOrEmpty("queueDatas").toObjects(QueueData::read),
-                in.arrayOrEmpty("brokerDatas").toObjects(BrokerData::read),
-                in.objectOrEmpty("filterServerTable")
-                        .toMap(key -> key.asString(), value -> value.asArray().toStrings()),
-                in.objectOrEmpty("topicQueueMappingByBroker")
-                        .toMap(
-                                key -> key.asString(),
-                                value -> TopicQueueMapping.read(value.asObject())));
+        return in.as(TopicRouteData.class);
     }
 
     /** The numbers of queues in {@code orderTopicConf}, by broker and in its order. Skips invalid entries. */
@@ -82,24 +72,5 @@ public record TopicRouteData(
     /** The old form with unquoted broker ids, for clients below version 401. */
     public byte[] toBareKeyJson() {
         return WireJson.bytesWithBareKeys(this);
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .objects("brokerDatas", brokerDatas)
-                .name("filterServerTable")
-                .beginObject();
-        for (Map.Entry<String, List<String>> servers :
-                new TreeMap<>(filterServerTable).entrySet()) {
-            out.strings(servers.getKey(), servers.getValue());
-        }
-        out.endObject()
-                .memberUnlessEmpty("orderTopicConf", orderTopicConf)
-                .objects("queueDatas", queueDatas);
-        if (!topicQueueMappingByBroker.isEmpty()) {
-            out.objectsByName("topicQueueMappingByBroker", topicQueueMappingByBroker);
-        }
-        out.endObject();
     }
 }

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.send;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,26 +9,13 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-core, "RECALL_MESSAGE".
  */
-public record RecallMessageRequestHeader(String producerGroup, String topic, String recallHandle)
-        implements CommandHeader {
+public record RecallMessageRequestHeader(
+        @Wire.Sparse String producerGroup, String topic, String recallHandle)
+        implements BoundHeader {
 
     public RecallMessageRequestHeader {
         Objects.requireNonNull(producerGroup, "producerGroup");
         Objects.requireNonNull(topic, "topic");
         Objects.requireNonNull(recallHandle, "recallHandle");
-    }
-
-    public static RecallMessageRequestHeader read(HeaderFields in) {
-        return new RecallMessageRequestHeader(
-                in.stringOr("producerGroup", ""),
-                in.requireString("topic"),
-                in.requireString("recallHandle"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.putUnlessEmpty("producerGroup", producerGroup);
-        out.put("topic", topic);
-        out.put("recallHandle", recallHandle);
     }
 }

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.send;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -11,23 +10,12 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-core, "RECALL_MESSAGE".
  */
 public record RecallMessageResponseHeader(
-        String msgId, // unique key of the cancelled message
-        String regionId)
-        implements CommandHeader {
+        @Wire.Sparse String msgId, // unique key of the cancelled message
+        @Wire.Name("MSG_REGION") @Wire.Sparse String regionId)
+        implements BoundHeader {
 
     public RecallMessageResponseHeader {
         Objects.requireNonNull(msgId, "msgId");
         Objects.requireNonNull(regionId, "regionId");
-    }
-
-    public static RecallMessageResponseHeader read(HeaderFields in) {
-        return new RecallMessageResponseHeader(
-                in.stringOr("msgId", ""), in.stringOr("MSG_REGION", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.putUnlessEmpty("msgId", msgId);
-        out.putUnlessEmpty("MSG_REGION", regionId);
     }
 }

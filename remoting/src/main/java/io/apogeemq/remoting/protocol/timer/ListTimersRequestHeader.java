@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.timer;
 
-import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
 import java.util.Objects;
 
 /**
@@ -14,7 +14,11 @@ import java.util.Objects;
  * @param withDelayLevels whether messages with a delay level are listed too; earlier releases ignore it
  */
 public record ListTimersRequestHeader(
-        String topic, long fromSecond, int most, boolean withDelayLevels) implements CommandHeader {
+        @Wire.Sparse String topic,
+        @Wire.Default long fromSecond,
+        @Wire.Default(Integer.MAX_VALUE) int most,
+        boolean withDelayLevels)
+        implements BoundHeader {
 
     public ListTimersRequestHeader {
         Objects.requireNonNull(topic, "topic");
@@ -25,18 +29,6 @@ public record ListTimersRequestHeader(
     }
 
     public static ListTimersRequestHeader read(HeaderFields in) {
-        return new ListTimersRequestHeader(
-                in.stringOr("topic", ""),
-                in.longOr("fromSecond", 0),
-                in.intOr("most", Integer.MAX_VALUE),
-                in.booleanOr("withDelayLevels", false));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.putUnlessEmpty("topic", topic);
-        out.put("fromSecond", fromSecond);
-        out.put("most", most);
-        out.put("withDelayLevels", withDelayLevels);
+        return in.as(ListTimersRequestHeader.class);
     }
 }

@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.timer;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import java.util.Objects;
 
 /**
@@ -14,6 +14,7 @@ import java.util.Objects;
  * @param offsetMsgId of the record that waits; empty from an earlier release
  * @param delayLevel 0 if it has a delivery time
  */
+@Wire.Default
 public record WaitingTimer(
         String topic,
         String msgId,
@@ -21,7 +22,7 @@ public record WaitingTimer(
         String recallHandle,
         String offsetMsgId,
         int delayLevel)
-        implements JsonBody {
+        implements BoundBody {
 
     public WaitingTimer {
         Objects.requireNonNull(topic, "topic");
@@ -35,24 +36,6 @@ public record WaitingTimer(
     }
 
     public static WaitingTimer read(JsonObject in) {
-        return new WaitingTimer(
-                in.stringOr("topic", ""),
-                in.stringOr("msgId", ""),
-                in.longOr("dueMillis", 0),
-                in.stringOr("recallHandle", ""),
-                in.stringOr("offsetMsgId", ""),
-                in.intOr("delayLevel", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("delayLevel", delayLevel)
-                .member("dueMillis", dueMillis)
-                .member("msgId", msgId)
-                .member("offsetMsgId", offsetMsgId)
-                .member("recallHandle", recallHandle)
-                .member("topic", topic)
-                .endObject();
+        return in.as(WaitingTimer.class);
     }
 }

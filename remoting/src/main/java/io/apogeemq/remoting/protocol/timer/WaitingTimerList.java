@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.timer;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
@@ -13,8 +12,9 @@ import java.util.List;
  * @param timers some of them, by due second
  * @param nextSecond where the next request continues; {@link #END} if these were the last
  */
-public record WaitingTimerList(long waiting, List<WaitingTimer> timers, long nextSecond)
-        implements JsonBody {
+public record WaitingTimerList(
+        @Wire.Default long waiting, List<WaitingTimer> timers, @Wire.Default(END) long nextSecond)
+        implements BoundBody {
 
     public static final long END = -1;
     public static final long NOT_TOLD = -1;
@@ -24,19 +24,6 @@ public record WaitingTimerList(long waiting, List<WaitingTimer> timers, long nex
     }
 
     public static WaitingTimerList fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new WaitingTimerList(
-                in.longOr("waiting", 0),
-                in.arrayOrEmpty("timers").toObjects(WaitingTimer::read),
-                in.longOr("nextSecond", END));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("nextSecond", nextSecond)
-                .objects("timers", timers)
-                .member("waiting", waiting)
-                .endObject();
+        return WireJson.read(body, WaitingTimerList.class);
     }
 }

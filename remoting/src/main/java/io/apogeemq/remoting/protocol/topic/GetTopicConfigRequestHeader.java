@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.topic;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -10,21 +9,10 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, "GET_TOPIC_CONFIG".
  */
-public record GetTopicConfigRequestHeader(String topic, boolean withMapping)
-        implements CommandHeader {
+public record GetTopicConfigRequestHeader(String topic, @Wire.Name("lo") boolean withMapping)
+        implements BoundHeader {
 
     public GetTopicConfigRequestHeader {
         Objects.requireNonNull(topic, "topic");
-    }
-
-    public static GetTopicConfigRequestHeader read(HeaderFields in) {
-        return new GetTopicConfigRequestHeader(
-                in.requireString("topic"), in.booleanOr("lo", false));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("topic", topic);
-        out.put("lo", withMapping);
     }
 }

@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.topic;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 import java.util.Objects;
 
 /**
@@ -11,18 +9,9 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, and requests-namesrv, section 11.
  */
-public record TopicHeader(String topic) implements CommandHeader {
+public record TopicHeader(String topic) implements BoundHeader {
 
     public TopicHeader {
         Objects.requireNonNull(topic, "topic");
-    }
-
-    public static TopicHeader read(HeaderFields in) {
-        return new TopicHeader(in.requireString("topic"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("topic", topic);
     }
 }

@@ -1,33 +1,22 @@
 package io.apogeemq.remoting.protocol.topic;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 
 /**
  * The offset range of one queue of a topic.
  *
  * <p>Source: wire spec, requests-admin, "GET_TOPIC_STATS_INFO".
  */
+@Wire.Default
 public record TopicOffset(
         long minOffset,
         long maxOffset,
         long lastUpdateTimestamp) // ms, store time of the last message
-        implements JsonBody {
+        implements BoundBody {
 
     public static TopicOffset read(JsonObject in) {
-        return new TopicOffset(
-                in.longOr("minOffset", 0),
-                in.longOr("maxOffset", 0),
-                in.longOr("lastUpdateTimestamp", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("lastUpdateTimestamp", lastUpdateTimestamp)
-                .member("maxOffset", maxOffset)
-                .member("minOffset", minOffset)
-                .endObject();
+        return in.as(TopicOffset.class);
     }
 }

@@ -1,11 +1,10 @@
 package io.apogeemq.remoting.protocol.topic;
 
 import io.apogeemq.common.topic.MessageQueue;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
-import io.apogeemq.remoting.protocol.MessageQueueJson;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,29 +14,19 @@ import java.util.TreeMap;
  *
  * <p>Source: wire spec, requests-admin, "GET_TOPIC_STATS_INFO".
  */
-public record TopicStatsTable(SortedMap<MessageQueue, TopicOffset> offsetTable, double topicPutTps)
-        implements JsonBody {
+public record TopicStatsTable(
+        SortedMap<MessageQueue, TopicOffset> offsetTable, @Wire.Default double topicPutTps)
+        implements BoundBody {
 
     public TopicStatsTable {
         offsetTable = Collections.unmodifiableSortedMap(new TreeMap<>(offsetTable));
     }
 
     public static TopicStatsTable fromJson(byte[] body) {
-        return read(WireJson.object(body));
+        return WireJson.read(body, TopicStatsTable.class);
     }
 
     public static TopicStatsTable read(JsonObject in) {
-        return new TopicStatsTable(
-                MessageQueueJson.readTable(
-                        in.objectOrEmpty("offsetTable"),
-                        value -> TopicOffset.read(value.asObject())),
-                in.doubleOr("topicPutTps", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject();
-        MessageQueueJson.writeTable(out, "offsetTable", offsetTable);
-        out.member("topicPutTps", topicPutTps).endObject();
+        return in.as(TopicStatsTable.class);
     }
 }

@@ -1,9 +1,7 @@
 package io.apogeemq.remoting.protocol.topic;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
 
 /**
@@ -12,20 +10,11 @@ import java.util.List;
  *
  * @param isComplete false if more topics follow
  */
-public record TopicSummaries(List<TopicSummary> topics, boolean isComplete) implements JsonBody {
+public record TopicSummaries(
+        List<TopicSummary> topics,
+        @Wire.Name("complete") @Wire.Default(flag = true) boolean isComplete)
+        implements BoundBody {
     public TopicSummaries {
         topics = List.copyOf(topics);
-    }
-
-    public static TopicSummaries fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new TopicSummaries(
-                in.arrayOrEmpty("topics").toObjects(TopicSummary::read),
-                in.booleanOr("complete", true));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().member("complete", isComplete).objects("topics", topics).endObject();
     }
 }

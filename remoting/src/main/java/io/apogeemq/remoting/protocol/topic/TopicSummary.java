@@ -1,9 +1,9 @@
 package io.apogeemq.remoting.protocol.topic;
 
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 
 /**
  * A topic on one broker at a glance. Immutable.
@@ -14,13 +14,13 @@ import io.apogeemq.remoting.json.JsonOut;
  */
 public record TopicSummary(
         String topic,
-        int readQueues,
-        int writeQueues,
+        @Wire.Name("read") int readQueues,
+        @Wire.Name("write") int writeQueues,
         int perm,
-        String messageType,
+        @Wire.Name("type") @Wire.Sparse String messageType,
         long messages,
-        double putTps)
-        implements JsonBody {
+        @Wire.Sparse double putTps)
+        implements BoundBody {
     /** The broker tells neither the number of messages nor their rate. */
     public static final long UNKNOWN = -1;
 
@@ -36,26 +36,6 @@ public record TopicSummary(
     }
 
     public static TopicSummary read(JsonObject in) {
-        return new TopicSummary(
-                in.requireString("topic"),
-                in.requireInt("read"),
-                in.requireInt("write"),
-                in.requireInt("perm"),
-                in.stringOr("type", ""),
-                in.requireLong("messages"),
-                in.doubleOr("putTps", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().member("messages", messages).member("perm", perm);
-        if (Double.compare(putTps, 0) != 0) {
-            out.member("putTps", putTps);
-        }
-        out.member("read", readQueues)
-                .member("topic", topic)
-                .memberUnlessEmpty("type", messageType)
-                .member("write", writeQueues)
-                .endObject();
+        return in.as(TopicSummary.class);
     }
 }

@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.transaction;
 
-import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
 import java.util.Objects;
 
 /**
@@ -11,14 +11,14 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-core, "CHECK_TRANSACTION_STATE".
  */
 public record CheckTransactionStateRequestHeader(
-        String topic,
+        @Wire.Sparse String topic,
         long tranStateTableOffset, // queue offset of the half message
         long commitLogOffset,
-        String msgId,
-        String transactionId,
-        String offsetMsgId,
-        String brokerName)
-        implements CommandHeader {
+        @Wire.Sparse String msgId,
+        @Wire.Sparse String transactionId,
+        @Wire.Sparse String offsetMsgId,
+        @Wire.Name("bname") @Wire.Sparse String brokerName)
+        implements BoundHeader {
 
     public CheckTransactionStateRequestHeader {
         Objects.requireNonNull(topic, "topic");
@@ -29,24 +29,6 @@ public record CheckTransactionStateRequestHeader(
     }
 
     public static CheckTransactionStateRequestHeader read(HeaderFields in) {
-        return new CheckTransactionStateRequestHeader(
-                in.stringOr("topic", ""),
-                in.requireLong("tranStateTableOffset"),
-                in.requireLong("commitLogOffset"),
-                in.stringOr("msgId", ""),
-                in.stringOr("transactionId", ""),
-                in.stringOr("offsetMsgId", ""),
-                in.stringOr("bname", ""));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.putUnlessEmpty("topic", topic);
-        out.put("tranStateTableOffset", tranStateTableOffset);
-        out.put("commitLogOffset", commitLogOffset);
-        out.putUnlessEmpty("msgId", msgId);
-        out.putUnlessEmpty("transactionId", transactionId);
-        out.putUnlessEmpty("offsetMsgId", offsetMsgId);
-        out.putUnlessEmpty("bname", brokerName);
+        return in.as(CheckTransactionStateRequestHeader.class);
     }
 }

@@ -1,8 +1,8 @@
 package io.apogeemq.remoting.protocol.transaction;
 
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import java.util.Objects;
 
 /**
@@ -14,6 +14,7 @@ import java.util.Objects;
  * @param queueOffset of the half message
  * @param checks how often the broker has asked a producer of the group
  */
+@Wire.Default
 public record OpenTransaction(
         String topic,
         String producerGroup,
@@ -22,7 +23,7 @@ public record OpenTransaction(
         long queueOffset,
         long ageMillis,
         int checks)
-        implements JsonBody {
+        implements BoundBody {
 
     public OpenTransaction {
         Objects.requireNonNull(topic, "topic");
@@ -32,26 +33,6 @@ public record OpenTransaction(
     }
 
     public static OpenTransaction read(JsonObject in) {
-        return new OpenTransaction(
-                in.stringOr("topic", ""),
-                in.stringOr("producerGroup", ""),
-                in.stringOr("msgId", ""),
-                in.stringOr("offsetMsgId", ""),
-                in.longOr("queueOffset", 0),
-                in.longOr("ageMillis", 0),
-                in.intOr("checks", 0));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("ageMillis", ageMillis)
-                .member("checks", checks)
-                .member("msgId", msgId)
-                .member("offsetMsgId", offsetMsgId)
-                .member("producerGroup", producerGroup)
-                .member("queueOffset", queueOffset)
-                .member("topic", topic)
-                .endObject();
+        return in.as(OpenTransaction.class);
     }
 }

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.transaction;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
@@ -13,8 +12,11 @@ import java.util.List;
  * @param transactions some of them, the oldest first
  * @param nextOffset where the next request continues; {@link #END} if these were the last
  */
-public record OpenTransactionList(int open, List<OpenTransaction> transactions, long nextOffset)
-        implements JsonBody {
+public record OpenTransactionList(
+        @Wire.Default int open,
+        List<OpenTransaction> transactions,
+        @Wire.Default(END) long nextOffset)
+        implements BoundBody {
 
     public static final long END = -1;
 
@@ -23,19 +25,6 @@ public record OpenTransactionList(int open, List<OpenTransaction> transactions, 
     }
 
     public static OpenTransactionList fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new OpenTransactionList(
-                in.intOr("open", 0),
-                in.arrayOrEmpty("transactions").toObjects(OpenTransaction::read),
-                in.longOr("nextOffset", END));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("nextOffset", nextOffset)
-                .member("open", open)
-                .objects("transactions", transactions)
-                .endObject();
+        return WireJson.read(body, OpenTransactionList.class);
     }
 }

@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.user;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
@@ -16,14 +15,14 @@ import java.util.List;
  * @param notes what else the operator should know, such as that the broker does not enforce its rules
  */
 public record AccessExplanation(
-        boolean isAllowed,
+        @Wire.Name("allowed") boolean isAllowed,
         String resource,
         String sourceIp,
         String reason,
-        String rule,
+        @Wire.Sparse String rule,
         List<String> overruled,
         List<String> notes)
-        implements JsonBody {
+        implements BoundBody {
 
     public AccessExplanation {
         overruled = List.copyOf(overruled);
@@ -31,27 +30,6 @@ public record AccessExplanation(
     }
 
     public static AccessExplanation fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new AccessExplanation(
-                in.booleanOr("allowed", false),
-                in.requireString("resource"),
-                in.requireString("sourceIp"),
-                in.requireString("reason"),
-                in.stringOr("rule", ""),
-                in.arrayOrEmpty("overruled").toStrings(),
-                in.arrayOrEmpty("notes").toStrings());
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("allowed", isAllowed)
-                .strings("notes", notes)
-                .strings("overruled", overruled)
-                .member("reason", reason)
-                .member("resource", resource)
-                .memberUnlessEmpty("rule", rule)
-                .member("sourceIp", sourceIp)
-                .endObject();
+        return WireJson.read(body, AccessExplanation.class);
     }
 }

@@ -8,9 +8,9 @@ import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,45 +20,34 @@ import java.util.List;
  *
  * @param subject like {@code User:alice}
  */
-public record AclInfo(String subject, List<Policy> policies) implements JsonBody {
+public record AclInfo(@Wire.Default String subject, List<Policy> policies) implements BoundBody {
     private static final String USER = "User:";
 
     /** @param policyType Custom or Default; empty: Custom */
-    public record Policy(String policyType, List<Entry> entries) implements JsonBody {
+    public record Policy(@Wire.Sparse String policyType, List<Entry> entries) implements BoundBody {
         public Policy {
             entries = List.copyOf(entries);
         }
 
         public static Policy read(JsonObject in) {
-            return new Policy(
-                    in.stringOr("policyType", ""),
-                    in.arrayOrEmpty("entries").toObjects(Entry::read));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .objects("entries", entries)
-                    .memberUnlessEmpty("policyType", policyType)
-                    .endObject();
+            return in.as(Policy.class);
         }
     }
 
     /** A {@link Rule} in words. */
     public record Entry(
-            String resource, List<String> actions, List<String> sourceIps, String decision)
-            implements JsonBody {
+            String resource,
+            List<String> actions,
+            @Wire.Sparse List<String> sourceIps,
+            String decision)
+            implements BoundBody {
         public Entry {
             actions = List.copyOf(actions);
             sourceIps = List.copyOf(sourceIps);
         }
 
         public static Entry read(JsonObject in) {
-            return new Entry(
-                    in.requireString("resource"),
-                    in.arrayOrEmpty("actions").toStrings(),
-                    in.arrayOrEmpty("sourceIps").toStrings(),
-                    in.requireString("decision"));
+            return in.as(Entry.class);
         }
 
         private static Entry of(Rule rule) {
@@ -76,18 +65,6 @@ public record AclInfo(String subject, List<Policy> policies) implements JsonBody
                     Action.parseAll(actions),
                     AddressSet.of(sourceIps),
                     Decision.parse(decision));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject()
-                    .strings("actions", actions)
-                    .member("decision", decision)
-                    .member("resource", resource);
-            if (!sourceIps.isEmpty()) {
-                out.strings("sourceIps", sourceIps);
-            }
-            out.endObject();
         }
     }
 
@@ -108,12 +85,11 @@ public record AclInfo(String subject, List<Policy> policies) implements JsonBody
     }
 
     public static AclInfo fromJson(byte[] body) {
-        return read(WireJson.object(body));
+        return WireJson.read(body, AclInfo.class);
     }
 
     public static AclInfo read(JsonObject in) {
-        return new AclInfo(
-                in.stringOr("subject", ""), in.arrayOrEmpty("policies").toObjects(Policy::read));
+        return in.as(AclInfo.class);
     }
 
     public static String subjectOf(String username) {
@@ -143,10 +119,5 @@ public record AclInfo(String subject, List<Policy> policies) implements JsonBody
             policy.entries.forEach(entry -> rules.add(entry.toRule(type)));
         }
         return List.copyOf(rules);
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().objects("policies", policies).member("subject", subject).endObject();
     }
 }

@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.user;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 
 /**
  * Header of the reply to GET_BROKER_CLUSTER_ACL_INFO (52).
@@ -16,23 +14,4 @@ public record AclVersionResponseHeader(
         String brokerName,
         String brokerAddr,
         String clusterName)
-        implements CommandHeader {
-
-    public static AclVersionResponseHeader read(HeaderFields in) {
-        return new AclVersionResponseHeader(
-                in.requireString("version"),
-                in.requireString("allAclFileVersion"),
-                in.requireString("brokerName"),
-                in.requireString("brokerAddr"),
-                in.requireString("clusterName"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("version", version);
-        out.put("allAclFileVersion", allAclFileVersion);
-        out.put("brokerName", brokerName);
-        out.put("brokerAddr", brokerAddr);
-        out.put("clusterName", clusterName);
-    }
-}
+        implements BoundHeader {}

@@ -1,20 +1,8 @@
 package io.apogeemq.remoting.protocol.user;
 
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.HeaderWriter;
+import io.apogeemq.remoting.command.BoundHeader;
 
 /**
  * Header of DELETE_ACL_CONFIG (51).
  */
-public record DeleteAccountRequestHeader(String accessKey) implements CommandHeader {
-
-    public static DeleteAccountRequestHeader read(HeaderFields in) {
-        return new DeleteAccountRequestHeader(in.requireString("accessKey"));
-    }
-
-    @Override
-    public void write(HeaderWriter out) {
-        out.put("accessKey", accessKey);
-    }
-}
+public record DeleteAccountRequestHeader(String accessKey) implements BoundHeader {}

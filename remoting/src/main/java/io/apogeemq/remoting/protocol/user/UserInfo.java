@@ -1,9 +1,9 @@
 package io.apogeemq.remoting.protocol.user;
 
 import io.apogeemq.common.access.UserType;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 
 /**
@@ -18,14 +18,14 @@ import io.apogeemq.remoting.json.WireJson;
  * @param source the file or setting that defines the user; empty: the broker's table
  */
 public record UserInfo(
-        String username,
-        String password,
-        String userType,
-        String userStatus,
-        boolean isRotating,
-        boolean isLocked,
-        String source)
-        implements JsonBody {
+        @Wire.Default String username,
+        @Wire.Sparse String password,
+        @Wire.Sparse String userType,
+        @Wire.Sparse String userStatus,
+        @Wire.Name("rotating") @Wire.Sparse boolean isRotating,
+        @Wire.Name("locked") @Wire.Sparse boolean isLocked,
+        @Wire.Sparse String source)
+        implements BoundBody {
     public static final String ENABLED = "enable";
     public static final String DISABLED = "disable";
 
@@ -36,18 +36,11 @@ public record UserInfo(
     }
 
     public static UserInfo fromJson(byte[] body) {
-        return read(WireJson.object(body));
+        return WireJson.read(body, UserInfo.class);
     }
 
     public static UserInfo read(JsonObject in) {
-        return new UserInfo(
-                in.stringOr("username", ""),
-                in.stringOr("password", ""),
-                in.stringOr("userType", ""),
-                in.stringOr("userStatus", ""),
-                in.booleanOr("rotating", false),
-                in.booleanOr("locked", false),
-                in.stringOr("source", ""));
+        return in.as(UserInfo.class);
     }
 
     public boolean isSuper() {
@@ -60,23 +53,6 @@ public record UserInfo(
 
     public UserInfo withoutPassword() {
         return new UserInfo(username, "", userType, userStatus, isRotating, isLocked, source);
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject();
-        if (isLocked) {
-            out.member("locked", true);
-        }
-        out.memberUnlessEmpty("password", password);
-        if (isRotating) {
-            out.member("rotating", true);
-        }
-        out.memberUnlessEmpty("source", source)
-                .memberUnlessEmpty("userStatus", userStatus)
-                .memberUnlessEmpty("userType", userType)
-                .member("username", username)
-                .endObject();
     }
 
     /** Without the password. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
@@ -50,8 +51,10 @@ class CopyJobBodiesTest {
                             text());
             var hold = new CopyHold(text(), text(), text(), text(), ranges, random.nextBoolean());
 
-            check(new CopyJobList(List.of(status), List.of(hold)), CopyJobList::fromJson);
-            check(new QueueBounds(ranges), QueueBounds::fromJson);
+            check(
+                    new CopyJobList(List.of(status), List.of(hold)),
+                    json -> WireJson.read(json, CopyJobList.class));
+            check(new QueueBounds(ranges), json -> WireJson.read(json, QueueBounds.class));
             check(
                     new DivertOrder(
                             text(),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.json.WireJsonException;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan.Intake;
 import java.util.Arrays;
@@ -39,7 +40,7 @@ class GrowthBodiesTest {
 
             assertEquals(step, GrowthStep.fromJson(step.toJson()), "seed " + SEED);
             assertEquals(plans, GrowthPlanList.fromJson(plans.toJson()), "seed " + SEED);
-            assertEquals(work, PendingWork.fromJson(work.toJson()), "seed " + SEED);
+            assertEquals(work, WireJson.read(work.toJson(), PendingWork.class), "seed " + SEED);
         }
     }
 
