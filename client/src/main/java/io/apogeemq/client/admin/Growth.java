@@ -47,7 +47,7 @@ public final class Growth {
     /** The plans in which a broker takes part. Slaves answer too. */
     public List<GrowthPlan> plans(String brokerAddress) {
         return calls.ask("the plans of growth", brokerAddress, RequestCode.GET_GROWTH_PLANS)
-                .as(GrowthPlanList::fromJson)
+                .as(GrowthPlanList.class)
                 .plans();
     }
 
@@ -59,7 +59,7 @@ public final class Growth {
                         brokerAddress,
                         RequestCode.GET_GROWTH_PLANS,
                         new TopicHeader(topic))
-                .as(GrowthPlanList::fromJson)
+                .as(GrowthPlanList.class)
                 .plans()
                 .stream()
                 .filter(it -> it.topic().equals(topic))

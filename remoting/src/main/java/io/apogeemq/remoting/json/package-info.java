@@ -8,6 +8,6 @@
  * <p>Door: {@link io.apogeemq.remoting.json.WireJson}. The only package that uses fastjson2, and
  * only its lexer: no bean mapping, no type names, no autotype.
  *
- * <p>Threads: no shared state; parsed trees are immutable.
+ * <p>Threads: safe for any thread; parsed trees are immutable.
  */
 package io.apogeemq.remoting.json;

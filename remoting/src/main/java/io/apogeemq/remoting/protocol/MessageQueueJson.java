@@ -5,7 +5,6 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.JsonValue;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -41,30 +40,6 @@ public final class MessageQueueJson {
                 in.requireString("topic"),
                 in.requireString("brokerName"),
                 in.requireInt("queueId"));
-    }
-
-    /** Writes a member that is an array of queues. */
-    public static void writeList(JsonOut out, String name, Iterable<MessageQueue> queues) {
-        out.name(name).beginArray();
-        for (MessageQueue queue : queues) {
-            write(out, queue);
-        }
-        out.endArray();
-    }
-
-    /** Reads an array of queues; empty if absent. */
-    public static List<MessageQueue> readList(JsonObject in, String name) {
-        return in.arrayOrEmpty(name).toObjects(MessageQueueJson::read);
-    }
-
-    /** Writes a map with queues as keys. */
-    public static void writeTable(
-            JsonOut out, String name, Map<MessageQueue, ? extends JsonBody> table) {
-        out.name(name).beginObject();
-        for (Map.Entry<MessageQueue, ? extends JsonBody> row : new TreeMap<>(table).entrySet()) {
-            out.objectKey(body(row.getKey())).value(row.getValue());
-        }
-        out.endObject();
     }
 
     /** Writes a map from queue to offset. */

@@ -186,7 +186,7 @@ final class GrowthPlans implements StateTable, TopicDependent {
 
     @Override
     public void restore(JsonObject snapshot) {
-        List<GrowthPlan> read = GrowthPlanList.read(snapshot).plans();
+        List<GrowthPlan> read = snapshot.as(GrowthPlanList.class).plans();
         List<GrowthPlan> over = snapshot.arrayOrEmpty("ended").toObjects(GrowthPlan::read);
         ended.clear();
         ended.addAll(over);

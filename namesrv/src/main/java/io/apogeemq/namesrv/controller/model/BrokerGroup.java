@@ -163,7 +163,8 @@ public record BrokerGroup(
                 in.requireString("cluster"),
                 in.requireString("name"),
                 new TreeMap<>(
-                        in.requireObject("members").toMap(JsonValue::asLong, BrokerGroup::member)),
+                        in.requireObject("members")
+                                .toMap(JsonValue::asLong, it -> it.asObject().as(Member.class))),
                 in.requireLong("nextId"),
                 in.requireLong("master"),
                 epoch,
@@ -171,13 +172,6 @@ public record BrokerGroup(
                 in.intOr("forcedEpoch", reason.latestForcedEpoch(epoch)),
                 new TreeSet<>(in.arrayOrEmpty("inSync").toList(JsonValue::asLong)),
                 in.requireInt("inSyncEpoch"));
-    }
-
-    private static Member member(JsonValue in) {
-        return new Member(
-                in.asObject().requireString("checkCode"),
-                in.asObject().requireString("address"),
-                in.asObject().longOr("generation", 0));
     }
 
     @Override
@@ -193,12 +187,7 @@ public record BrokerGroup(
                 .name("members")
                 .beginObject();
         for (Map.Entry<Long, Member> entry : members.entrySet()) {
-            out.integerKey(entry.getKey())
-                    .beginObject()
-                    .member("address", entry.getValue().address())
-                    .member("checkCode", entry.getValue().checkCode())
-                    .member("generation", entry.getValue().generation())
-                    .endObject();
+            out.integerKey(entry.getKey()).value(entry.getValue());
         }
         out.endObject().member("name", name).member("nextId", nextId).endObject();
     }

@@ -2,6 +2,9 @@ package io.apogeemq.namesrv.controller.model;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
+
 /**
  * A broker that has an id in its group.
  *
@@ -9,7 +12,8 @@ import static java.util.Objects.requireNonNull;
  * @param address {@code host:port}; empty until it has registered
  * @param generation the highest that its store has registered with; 0 if it keeps none
  */
-public record Member(String checkCode, String address, long generation) {
+public record Member(String checkCode, String address, @Wire.Default long generation)
+        implements BoundBody {
     public Member {
         requireNonNull(checkCode, "checkCode");
         requireNonNull(address, "address");

@@ -39,7 +39,8 @@ class GrowthBodiesTest {
                             random.nextLong(), i, random.nextLong(), List.of(topic), text());
 
             assertEquals(step, GrowthStep.fromJson(step.toJson()), "seed " + SEED);
-            assertEquals(plans, GrowthPlanList.fromJson(plans.toJson()), "seed " + SEED);
+            assertEquals(
+                    plans, WireJson.read(plans.toJson(), GrowthPlanList.class), "seed " + SEED);
             assertEquals(work, WireJson.read(work.toJson(), PendingWork.class), "seed " + SEED);
         }
     }
