@@ -315,12 +315,18 @@ public final class MessageStore
 
     @Override
     public ReadResult read(ReadRequest request) {
-        return parts.wholeQueues.read(request);
+        return ReadResults.of(queues(), request);
+    }
+
+    /** How the broker reads queues; internal. */
+    public WholeQueues queues() {
+        return parts.wholeQueues;
     }
 
     @Override
     public void readToEnd(String topic, int queueId, long queueOffset, Consumer<MappedSlice> use) {
-        parts.queueReads.readToEnd(topic, queueId, queueOffset, use);
+        queues().cursor(topic, queueId, queueOffset)
+                .readTo(Long.MAX_VALUE, () -> true, found -> found.slices().forEach(use));
     }
 
     @Override
@@ -495,7 +501,7 @@ public final class MessageStore
 
     @Override
     public boolean hasQueue(String topic, int queueId) {
-        return parts.queueReads.hasQueue(topic, queueId)
+        return parts.queueReads.find(topic, queueId).exists()
                 || parts.wholeQueues.hasArchived(topic, queueId);
     }
 
@@ -526,16 +532,14 @@ public final class MessageStore
 
     @Override
     public boolean mayBeCold(ReadRequest request) {
-        return parts.queueReads.mayBeCold(request)
-                && !parts.wholeQueues.isArchived(
-                        request.topic(), request.queueId(), request.queueOffset());
+        return queues().mayBeCold(
+                        parts.queueReads.find(request.topic(), request.queueId()), request);
     }
 
     /** The messages from one queue offset to another whose tag a filter accepts. May block on the disk. */
     public TagMatches countByTag(
             String topic, int queueId, long from, long to, EntryFilter filter) {
-        return parts.wholeQueues.count(
-                topic, queueId, from, to, parts.queueReads.count(topic, queueId, from, to, filter));
+        return parts.wholeQueues.count(topic, queueId, from, to, filter);
     }
 
     // ---- topics, state

@@ -216,12 +216,12 @@ final class StoreParts {
                         opened.queues(),
                         opened.lightQueues(),
                         opened.deletedTopics(),
-                        reader,
-                        this::pauseForRepair);
+                        reader);
         this.lightQueues =
                 new LightQueueStore(
                         opened.lightQueues(), commitLog.appends(), pipeline, reader::timeline);
-        this.wholeQueues = new WholeQueues(queueReads, opened.queues());
+        this.wholeQueues =
+                new WholeQueues(queueReads, opened.queues(), reader, this::pauseForRepair);
         this.deletions =
                 new TopicDeletions(
                         commitLog,

@@ -6,6 +6,11 @@ import static io.apogeemq.store.read.ArchivedQueues.NOTHING;
 import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.read.ArchivedQueues;
+import io.apogeemq.store.read.EntryFilter;
+import io.apogeemq.store.read.LogQueue;
+import io.apogeemq.store.read.MessageReader;
+import io.apogeemq.store.read.QueueRead;
+import io.apogeemq.store.read.QueueRead.Later;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import io.apogeemq.store.read.TagMatches;
@@ -13,19 +18,28 @@ import io.apogeemq.store.read.TimeBoundary;
 import java.util.Optional;
 
 /**
- * Makes one queue of what the archive has and what the log has. The log is read wherever it can be.
+ * The broker's view of plain, packed, light and archived queues; internal. It makes one queue of what the
+ * archive has and what the log has. The log is read wherever it can be.
  *
  * <p>Messages are archived before their log file is deleted. So each method asks the log first and the
  * archive second: in the other order, both could lack a message.
  *
  * <p>Threads: any, no locks.
  */
-final class WholeQueues {
+public final class WholeQueues {
+    /** Bounds the time of one read in a large damaged range. */
+    private static final int MAX_LOSSES_PER_READ = 800;
+
     private final QueueReads log;
     private final ConsumeQueueTable queues;
+    private final MessageReader reader;
+    private final Runnable pause;
     private volatile ArchivedQueues archive; // null if there is none
 
-    WholeQueues(QueueReads log, ConsumeQueueTable queues) {
+    /** @param pause waits a moment for a repair */
+    WholeQueues(QueueReads log, ConsumeQueueTable queues, MessageReader reader, Runnable pause) {
+        this.reader = reader;
+        this.pause = pause;
         this.log = log;
         this.queues = queues;
     }
@@ -43,18 +57,55 @@ final class WholeQueues {
         return now == null ? NOTHING : now.firstOffset(topic, queueId);
     }
 
-    /** Hot. */
-    ReadResult read(ReadRequest request) {
+    public QueueCursor cursor(String topic, int queueId, long queueOffset) {
+        return new QueueCursor(this, pause, topic, queueId, queueOffset);
+    }
+
+    /**
+     * Hot. Waits for neither a repair nor the archive.
+     *
+     * @param mayBlock whether this thread may wait for the disk
+     */
+    public QueueRead read(ReadRequest request, boolean mayBlock) {
+        LogQueue queue = log.find(request.topic(), request.queueId());
+        if (!mayBlock && mayBeCold(queue, request)) {
+            return Later.ON_DISK;
+        }
+        QueueRead ofLog = queue.read(request);
+        QueueRead read =
+                hasArchived(request.topic(), request.queueId())
+                        ? withArchive(request, ofLog)
+                        : ofLog;
+        reader.reportIfLost(request, read);
+        return read;
+    }
+
+    /** The same for a reader that only wants the next messages, whatever is lost before them. */
+    public QueueRead readPastLoss(ReadRequest request, boolean mayBlock) {
+        QueueRead read = read(request, mayBlock);
+        for (int i = 0; i < MAX_LOSSES_PER_READ && read instanceof QueueRead.Lost lost; i++) {
+            read = read(request.from(lost.nextOffset()), mayBlock);
+            if (!(read instanceof ReadResult.Found || read instanceof QueueRead.Passed)) {
+                return lost;
+            }
+        }
+        return read;
+    }
+
+    /** Whether the records of a queue show their offsets in it. If not, those of one read have no gap. */
+    public boolean ownsRecords(String topic, int queueId) {
+        return log.find(topic, queueId).ownsRecords();
+    }
+
+    boolean mayBeCold(LogQueue queue, ReadRequest request) {
+        return queue.mayBeCold(request)
+                && !isArchived(request.topic(), request.queueId(), request.queueOffset());
+    }
+
+    private QueueRead withArchive(ReadRequest request, QueueRead ofLog) {
         String topic = request.topic();
         int queueId = request.queueId();
-        ReadResult ofLog =
-                hasArchived(topic, queueId)
-                        ? log.read(request, offset -> isInArchive(topic, queueId, offset))
-                        : log.read(request);
-        if (firstArchived(topic, queueId) == NOTHING) {
-            return ofLog;
-        }
-        // After the read, which leaves out the messages of a file that is deleted meanwhile.
+        // After the read, during which a file may be deleted.
         long logBegins = logBegins(topic, queueId);
         long min = minOffset(topic, queueId);
         long from = request.queueOffset();
@@ -62,14 +113,14 @@ final class WholeQueues {
             return new ReadResult.Found(
                     it.slices(), it.nextOffset(), min, it.maxOffset(), it.messages(), it.bytes());
         }
-        if (from >= logBegins && ofLog instanceof ReadResult.NoMatchUntil it) {
-            if (it.nextOffset() == from
-                    && !it.awaitsRepair()
-                    && isInArchive(topic, queueId, from)) { // the log is damaged here
-                return archive.read(request, min, from + 1, it.maxOffset());
-            }
-            return new ReadResult.NoMatchUntil(
-                    it.nextOffset(), min, it.maxOffset(), it.awaitedOffset());
+        if (from >= logBegins && ofLog instanceof QueueRead.Filtered it) {
+            return new QueueRead.Filtered(it.nextOffset(), min, it.maxOffset());
+        }
+        if (from >= logBegins && ofLog instanceof QueueRead.Lost it) {
+            return copyOf(it, request, min);
+        }
+        if (from >= logBegins && ofLog instanceof Later) {
+            return ofLog;
         }
         if (ofLog instanceof ReadResult.Found found) {
             found.close();
@@ -83,20 +134,35 @@ final class WholeQueues {
                 : new ReadResult.NothingYet(min, from);
     }
 
-    private boolean isInArchive(String topic, int queueId, long queueOffset) {
-        return queueOffset >= firstArchived(topic, queueId)
-                && queueOffset < archive.nextOffset(topic, queueId);
+    /** What the log has lost is lost only as far as the archive lacks it too. */
+    private QueueRead copyOf(QueueRead.Lost lost, ReadRequest request, long min) {
+        long from = request.queueOffset();
+        long first = firstArchived(request.topic(), request.queueId());
+        long end = lost.nextOffset();
+        if (from < first) {
+            end = Math.min(end, first);
+        } else if (from < archive.nextOffset(request.topic(), request.queueId())) {
+            QueueRead copy = archive.read(request, min, end, lost.maxOffset());
+            if (!(copy instanceof QueueRead.Lost too)) {
+                return copy;
+            }
+            end = Math.min(end, too.nextOffset());
+        }
+        return new QueueRead.Lost(end, min, lost.maxOffset(), lost.physicalOffset());
     }
 
     /** The first offset that is read from the log. A queue may exist in an adopted archive only. */
     long logBegins(String topic, int queueId) {
         boolean isOnlyArchived =
-                firstArchived(topic, queueId) != NOTHING && log.maxOffset(topic, queueId) == 0;
-        return isOnlyArchived ? archive.nextOffset(topic, queueId) : log.minOffset(topic, queueId);
+                firstArchived(topic, queueId) != NOTHING
+                        && log.find(topic, queueId).maxOffset() == 0;
+        return isOnlyArchived
+                ? archive.nextOffset(topic, queueId)
+                : log.find(topic, queueId).minOffset();
     }
 
     long minOffset(String topic, int queueId) {
-        long ofLog = log.minOffset(topic, queueId);
+        long ofLog = log.find(topic, queueId).minOffset();
         long first = firstArchived(topic, queueId);
         if (first == NOTHING) {
             return ofLog;
@@ -107,7 +173,7 @@ final class WholeQueues {
 
     /** Hot. */
     long maxOffset(String topic, int queueId) {
-        long ofLog = log.maxOffset(topic, queueId);
+        long ofLog = log.find(topic, queueId).maxOffset();
         return ofLog > 0 || firstArchived(topic, queueId) == NOTHING
                 ? ofLog
                 : archive.nextOffset(topic, queueId);
@@ -118,18 +184,18 @@ final class WholeQueues {
     }
 
     /** Whether the message at an offset is read from the archive. */
-    boolean isArchived(String topic, int queueId, long queueOffset) {
+    private boolean isArchived(String topic, int queueId, long queueOffset) {
         return hasArchived(topic, queueId)
                 && queueOffset < logBegins(topic, queueId)
                 && queueOffset >= minOffset(topic, queueId);
     }
 
     long offsetByTime(String topic, int queueId, long timestamp, TimeBoundary boundary) {
-        long ofLog = log.offsetByTime(topic, queueId, timestamp, boundary);
+        long ofLog = log.find(topic, queueId).offsetByTime(timestamp, boundary);
         if (!hasArchived(topic, queueId)) {
             return ofLog;
         }
-        long stored = log.storeTimestamp(topic, queueId, ofLog);
+        long stored = log.find(topic, queueId).storeTimestamp(ofLog);
         long logBegins = logBegins(topic, queueId);
         long min = minOffset(topic, queueId);
         boolean isUpper = boundary == TimeBoundary.UPPER;
@@ -143,14 +209,15 @@ final class WholeQueues {
     }
 
     long storeTimestamp(String topic, int queueId, long queueOffset) {
-        long ofLog = log.storeTimestamp(topic, queueId, queueOffset);
+        long ofLog = log.find(topic, queueId).storeTimestamp(queueOffset);
         return ofLog == NONE && isArchived(topic, queueId, queueOffset)
                 ? archive.storeTimestamp(topic, queueId, queueOffset, NONE)
                 : ofLog;
     }
 
     /** Adds the archived messages of a range to those of the log. All count: their tags are not at hand. */
-    TagMatches count(String topic, int queueId, long from, long to, TagMatches ofLog) {
+    TagMatches count(String topic, int queueId, long from, long to, EntryFilter filter) {
+        TagMatches ofLog = log.find(topic, queueId).count(from, to, filter);
         if (!hasArchived(topic, queueId)) {
             return ofLog;
         }

@@ -6,6 +6,8 @@ import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.QueueCursor;
+import io.apogeemq.store.QueueCursor.Step;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.EntryFilter;
@@ -42,6 +44,7 @@ final class DelayLevel implements TimedWork {
 
     private volatile long nextOffset; // written by: timer
     private volatile boolean passedDelivered; // written by: timer
+    private boolean isRefused; // timer thread: a message of the last run must be retried
 
     DelayLevel(
             int level,
@@ -94,7 +97,7 @@ final class DelayLevel implements TimedWork {
                     return true;
                 };
         var request = new ReadRequest(TopicName.SCHEDULE, queueId, queueOffset, 1, 1, noting);
-        if (store.read(request) instanceof ReadResult.Found found) {
+        if (store.queues().readPastLoss(request, true) instanceof ReadResult.Found found) {
             found.close();
         }
         if (due[0] == NEVER) {
@@ -156,28 +159,18 @@ final class DelayLevel implements TimedWork {
         long now = store.now();
         OptionalLong ofFirst = nowAcrossSteps(firstToRead());
         DueMessages due = new DueMessages(ofFirst.orElse(now), delayMillis);
-        ReadResult result =
-                store.read(
-                        new ReadRequest(
-                                TopicName.SCHEDULE,
-                                queueId,
-                                firstToRead(),
-                                ofFirst.isPresent()
-                                        ? 1
-                                        : (int) Math.max(1, Math.min(waiting, MESSAGES_PER_RUN)),
-                                BYTES_PER_RUN,
-                                due));
-        if (result instanceof ReadResult.Found found) {
-            try (found) {
-                return deliver(found) ? 0 : RETRY_MILLIS;
-            }
+        int messages =
+                ofFirst.isPresent() ? 1 : (int) Math.max(1, Math.min(waiting, MESSAGES_PER_RUN));
+        QueueCursor cursor = store.queues().cursor(TopicName.SCHEDULE, queueId, firstToRead());
+        Step step = cursor.next(messages, BYTES_PER_RUN, due, this::deliver);
+        if (step == Step.FOUND) {
+            return isRefused ? RETRY_MILLIS : 0;
         }
-        if (result instanceof ReadResult.NoMatchUntil damaged && due.isEmpty()) {
-            nextOffset = damaged.nextOffset();
-            return damaged.awaitsRepair() ? RETRY_MILLIS : 0;
+        if (step == Step.LATER) {
+            return cursor.pauseMillis();
         }
-        if (result instanceof ReadResult.OutOfRange range) {
-            nextOffset = Math.max(range.minOffset(), Math.min(nextOffset, range.maxOffset()));
+        if (step != Step.FILTERED && cursor.offset() != nextOffset) {
+            nextOffset = cursor.offset();
             return 0;
         }
         if (!due.isEmpty() && mustCarry(due.firstWait)) {
@@ -221,8 +214,8 @@ final class DelayLevel implements TimedWork {
         }
     }
 
-    /** Returns false if a message must be retried; those before it are delivered. */
-    private boolean deliver(ReadResult.Found found) {
+    /** Stops at a message that must be retried. */
+    private void deliver(ReadResult.Found found) {
         long delivered = nextOffset;
         boolean isComplete = true;
         for (SourceRecord message : SourceRecord.allOf(found)) {
@@ -233,7 +226,7 @@ final class DelayLevel implements TimedWork {
         }
         store.publish(); // if it fails, the offset stays
         nextOffset = delivered;
-        return isComplete;
+        isRefused = !isComplete;
     }
 
     /** Delivers a message, unless that was done or is impossible; false: retry it. */

@@ -4,9 +4,8 @@ import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
-import io.apogeemq.store.read.EntryFilter;
-import io.apogeemq.store.read.ReadRequest;
-import io.apogeemq.store.read.ReadResult;
+import io.apogeemq.store.QueueCursor;
+import io.apogeemq.store.QueueCursor.Step;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
@@ -17,7 +16,6 @@ import java.util.function.BooleanSupplier;
  */
 final class RetryCursor {
     private static final int MESSAGES_PER_READ = 256;
-    private static final int BYTES_PER_READ = 1 << 20;
 
     private final MessageStore store;
     private final String topic;
@@ -55,33 +53,19 @@ final class RetryCursor {
 
     /** Returns whether it got to {@code end} in time. */
     boolean readUpTo(long end, BooleanSupplier hasTime) {
+        QueueCursor cursor = store.queues().cursor(topic, queueId, offset);
         while (offset < end && hasTime.getAsBoolean()) {
-            long next = read((int) Math.min(MESSAGES_PER_READ, end - offset));
-            if (next <= offset) {
-                return false; // damaged entries are being restored
+            Step step =
+                    cursor.next(
+                            Math.min(MESSAGES_PER_READ, end - offset),
+                            found -> SourceRecord.allOf(found).forEach(this::report));
+            hasMissed |= step != Step.FOUND;
+            if (cursor.offset() <= offset) {
+                return false;
             }
-            offset = next;
+            offset = cursor.offset();
         }
         return offset >= end;
-    }
-
-    /** Returns where to read on. */
-    private long read(int messages) {
-        ReadResult result =
-                store.read(
-                        new ReadRequest(
-                                topic, queueId, offset, messages, BYTES_PER_READ, EntryFilter.ALL));
-        if (result instanceof ReadResult.Found found) {
-            try (found) {
-                SourceRecord.allOf(found).forEach(this::report);
-            }
-            hasMissed |= found.nextOffset() - offset > found.messages();
-            return found.nextOffset();
-        }
-        hasMissed = true;
-        return result instanceof ReadResult.NoMatchUntil damaged
-                ? damaged.nextOffset()
-                : store.minOffset(topic, queueId);
     }
 
     private void report(SourceRecord record) {

@@ -11,12 +11,12 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.QueueCursor;
+import io.apogeemq.store.QueueCursor.Step;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
 import io.apogeemq.store.read.EntryFilter;
-import io.apogeemq.store.read.ReadRequest;
-import io.apogeemq.store.read.ReadResult;
 import io.apogeemq.store.timer.Delivered;
 import io.apogeemq.store.timer.DueTimers;
 import io.apogeemq.store.timer.SecondReader;
@@ -54,7 +54,6 @@ public final class Timers implements TimedWork, AutoCloseable {
     static final long ROLL_WINDOW_MILLIS = Duration.ofDays(2).toMillis();
 
     private static final int TAKEN_IN_PER_RUN = 1000;
-    private static final long REPAIR_MILLIS = 100;
     private static final int BYTES_PER_RUN = 4 << 20;
     private static final long FLUSH_INTERVAL_MILLIS = 1000;
     private static final long OPEN_INTERVAL_MILLIS = 1000;
@@ -84,7 +83,7 @@ public final class Timers implements TimedWork, AutoCloseable {
     private final Queue<Runnable> looks = new ConcurrentLinkedQueue<>();
     private Runnable wake = () -> {}; // set before the start
     private boolean mustOpen; // the files, again
-    private boolean awaitsRepair; // of the next message to take in
+    private long pauseMillis; // until the next message can be taken in
     private long openNanos;
     private volatile CompletableFuture<Void> secondEnd = NOW; // written by: timer
     private long nextFlushNanos;
@@ -134,16 +133,15 @@ public final class Timers implements TimedWork, AutoCloseable {
             takenInBelow = timers.queueOffset();
             returning.takenInBelow(takenInBelow);
             if (hasMore && !timers.isComplete()) {
-                return awaitsRepair
-                        ? REPAIR_MILLIS
-                        : 0; // after a loss of timer files, a message's recall may be still to come
+                // After a loss of timer files, a message's recall may be still to come.
+                return pauseMillis;
             }
             long wait = messages.run(timers);
             noteSecond();
             hasMore |= releaseOldest();
             boolean isFlushed = flush();
             if (hasMore) {
-                return awaitsRepair ? Math.min(wait, REPAIR_MILLIS) : 0;
+                return Math.min(wait, pauseMillis);
             }
             // Also without timers: the files say from where on a start has to read the log.
             return Math.min(wait, isFlushed ? LONGEST_WAIT_MILLIS : FLUSH_INTERVAL_MILLIS);
@@ -212,41 +210,23 @@ public final class Timers implements TimedWork, AutoCloseable {
 
     /** Returns whether there is more. */
     private boolean takeIn() throws IOException {
-        ReadResult result =
-                store.read(
-                        new ReadRequest(
-                                TopicName.TIMER_WHEEL,
-                                0,
-                                timers.queueOffset(),
-                                TAKEN_IN_PER_RUN,
-                                BYTES_PER_RUN,
-                                EntryFilter.ALL));
-        awaitsRepair = result.awaitsRepair();
-        if (result instanceof ReadResult.Found found) {
-            try (found) {
-                for (SourceRecord record : SourceRecord.allOf(found)) {
-                    takeIn(record);
-                }
-            }
-            skipTo(found.nextOffset());
-            return found.nextOffset() < found.maxOffset();
+        QueueCursor cursor = store.queues().cursor(TopicName.TIMER_WHEEL, 0, timers.queueOffset());
+        Step step =
+                cursor.next(
+                        TAKEN_IN_PER_RUN,
+                        BYTES_PER_RUN,
+                        EntryFilter.ALL,
+                        found -> {
+                            for (SourceRecord record : SourceRecord.allOf(found)) {
+                                takeIn(record);
+                            }
+                        });
+        pauseMillis = cursor.pauseMillis();
+        boolean wasBeyondEnd = step == Step.END && timers.queueOffset() > cursor.offset();
+        if (wasBeyondEnd || timers.queueOffset() < cursor.offset()) {
+            timers.skipTo(cursor.offset());
         }
-        if (result instanceof ReadResult.NoMatchUntil damaged) {
-            skipTo(damaged.nextOffset());
-            return true;
-        }
-        if (result instanceof ReadResult.OutOfRange range) {
-            timers.skipTo(
-                    Math.max(range.minOffset(), Math.min(timers.queueOffset(), range.maxOffset())));
-            return timers.queueOffset() < range.maxOffset();
-        }
-        return false;
-    }
-
-    private void skipTo(long queueOffset) {
-        if (timers.queueOffset() < queueOffset) {
-            timers.skipTo(queueOffset);
-        }
+        return cursor.offset() < store.maxOffset(TopicName.TIMER_WHEEL, 0);
     }
 
     private void takeIn(SourceRecord record) throws IOException {

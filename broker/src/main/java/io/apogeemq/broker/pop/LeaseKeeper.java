@@ -5,7 +5,8 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.store.MessageStore;
-import io.apogeemq.store.read.ArchiveNotReady;
+import io.apogeemq.store.read.QueueRead;
+import io.apogeemq.store.read.QueueRead.Later;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ final class LeaseKeeper implements AutoCloseable {
     private static final long EXPIRY_NANOS = Duration.ofMillis(100).toNanos();
     private static final long RECORD_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** For all fetches of a batch, during which no other lease of its queue ends. Then the rest is not copied. */
+    /** For all fetches and repairs of a batch, during which no other lease of its queue ends. Then the rest is not copied. */
     private static final long FETCH_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** Copies between two looks at the orderly pops. */
@@ -228,16 +229,17 @@ final class LeaseKeeper implements AutoCloseable {
             long untilNanos) {
         int left = 0;
         for (int i = 0; i < ending.size(); i++) {
-            try {
-                boolean hasLeft = redelivery.sendOn(queue, ending.get(i), isPulled, mayWait);
-                queue.end(ending.get(i).offset(), hasLeft);
-                left += hasLeft ? 1 : 0;
-            } catch (ArchiveNotReady e) {
+            QueueRead read = redelivery.read(queue, ending.get(i));
+            if (mayWait && read instanceof Later later) {
                 postponed.put(
                         queue,
-                        new Postponed(ending.subList(i, ending.size()), e.fetched(), untilNanos));
+                        new Postponed(
+                                ending.subList(i, ending.size()), later.fetched(), untilNanos));
                 break;
             }
+            boolean hasLeft = redelivery.sendOn(queue, ending.get(i), isPulled, read);
+            queue.end(ending.get(i).offset(), hasLeft);
+            left += hasLeft ? 1 : 0;
         }
         return left;
     }
@@ -248,7 +250,8 @@ final class LeaseKeeper implements AutoCloseable {
         for (ChannelQueue channel : channels.all()) {
             PopQueue queue = channel.queue();
             for (Leased lease : queue.expire(clock.millis(), false, BATCH)) {
-                boolean hasLeft = redelivery.sendOn(queue, lease, false, false);
+                boolean hasLeft =
+                        redelivery.sendOn(queue, lease, false, redelivery.read(queue, lease));
                 queue.end(lease.offset(), hasLeft);
                 hasCopied |= hasLeft;
                 recordAsked();

@@ -2,12 +2,9 @@ package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
-import io.apogeemq.store.MessageReads;
-import io.apogeemq.store.read.ReadRequest;
+import io.apogeemq.store.read.QueueRead;
 import io.apogeemq.store.read.ReadResult;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Reads the keys of a queue for one {@link Round}, until enough messages are ready or too many wait for their key.
@@ -22,28 +19,17 @@ final class LookAhead {
     /** Then other requests of the thread get their turn. */
     private static final int MAX_READS = 8;
 
-    private final MessageReads store;
+    private final Round round;
     private final Ask ask;
     private final PopQueue queue;
-    private final Predicate<ReadRequest> isLeftOut;
 
-    private final Function<ReadRequest, ReadResult> reader;
     private int added;
     private boolean isUnfinished;
-    private boolean awaitsRepair;
 
-    /** @param isLeftOut whether a read must be left to a thread that may block */
-    LookAhead(
-            MessageReads store,
-            Ask ask,
-            PopQueue queue,
-            Predicate<ReadRequest> isLeftOut,
-            Function<ReadRequest, ReadResult> reader) {
-        this.reader = reader;
-        this.store = store;
-        this.ask = ask;
+    LookAhead(Round round, PopQueue queue) {
+        this.round = round;
+        this.ask = round.ask();
         this.queue = queue;
-        this.isLeftOut = isLeftOut;
     }
 
     /** Empty if the message has none, which is a key like any other. */
@@ -70,11 +56,6 @@ final class LookAhead {
         return isUnfinished;
     }
 
-    /** Whether it stopped at a message that is being repaired. */
-    boolean awaitsRepair() {
-        return awaitsRepair;
-    }
-
     /** @param maxNew how many more leases the limits allow */
     void run(int wanted, int maxNew) {
         if (!readKeysOfLeases()) {
@@ -96,14 +77,9 @@ final class LookAhead {
             if (offset < 0) {
                 return true;
             }
-            ReadRequest read = OneMessage.at(queue, offset);
-            if (isLeftOut.test(read)) {
-                return false;
-            }
-            ReadResult result = reader.apply(read);
-            awaitsRepair |= result.awaitsRepair();
+            QueueRead result = round.readAt(queue, offset);
             try (var found = result instanceof ReadResult.Found it ? it : null) {
-                if (OneMessage.isGone(result, offset)) {
+                if (result.isGone(offset)) {
                     queue.forget(offset);
                 } else if (found != null) {
                     queue.setKey(offset, hash(keyOf(SourceRecord.of(found.slices().get(0)))));
@@ -122,25 +98,13 @@ final class LookAhead {
         if (from < 0) {
             return false;
         }
-        var read =
-                new ReadRequest(
-                        queue.topic(),
-                        queue.queueId(),
-                        from,
-                        messages,
-                        BYTES_PER_READ,
-                        queue.ownOf(ask.filter()));
-        if (isLeftOut.test(read)) {
-            return false;
-        }
-        ReadResult result = reader.apply(read);
+        QueueRead result = round.readFrom(queue, from, messages, BYTES_PER_READ);
         if (!(result instanceof ReadResult.Found found)) {
-            awaitsRepair |= result.awaitsRepair();
-            long to = Round.behind(result, from);
+            long to = result.behind(from);
             return to > from && lineUp(from, new long[0], new long[0], to);
         }
         try (found) {
-            long[] offsets = Round.offsetsOf(found, from, store.isLightQueue(queue.topic()));
+            long[] offsets = round.offsetsOf(queue, found, from);
             if (offsets.length == 0) {
                 return readOn(1);
             }

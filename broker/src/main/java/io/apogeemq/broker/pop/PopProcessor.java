@@ -5,6 +5,8 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.pull.Reads;
+import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -15,11 +17,12 @@ import io.apogeemq.remoting.protocol.pop.PopMessageResponseHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.store.MessageStore;
-import io.apogeemq.store.read.ArchiveNotReady;
+import io.apogeemq.store.read.QueueRead.Later;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Handles POP_MESSAGE (200050): leases messages of any queue of a topic to whoever asks.
@@ -30,18 +33,16 @@ import java.util.concurrent.TimeUnit;
  * <p>Threads: the io thread; a cold-read thread for old messages; the thread {@code pop} for orderly answers.
  */
 final class PopProcessor implements RequestProcessor {
+    private static final Logger log = LoggerFactory.getLogger(PopProcessor.class);
+
     /** How long a pop that does not wait goes on past messages that its filter does not want. */
     private static final long SEARCH_NANOS = Duration.ofMillis(500).toNanos();
 
-    private static final Duration ARCHIVE_WAIT = Duration.ofMillis(100);
-    private static final Duration ARCHIVE_PATIENCE = Duration.ofSeconds(2);
+    /** Also a pop that did not ask to wait gives a fetch this long. */
+    private static final long FETCH_MILLIS = 2000;
 
     /** An answer ends with the message that reaches this size: the rest is better left to other consumers. */
     private static final int MAX_BYTES = 256 << 10;
-
-    private static final PopGate.Hold REPAIRING =
-            new PopGate.Hold(
-                    "a damaged message is being repaired", Duration.ofMillis(100).toNanos());
 
     private final Poll.Parts parts;
     private final LeaseKeeper keeper;
@@ -50,10 +51,12 @@ final class PopProcessor implements RequestProcessor {
     private final MessageStore store;
     private final Executor coldRead;
     private final String brokerName;
+    private final LogThrottle failures;
 
     PopProcessor(Core core, Poll.Parts parts, LeaseKeeper keeper) {
         this.parts = parts;
         this.keeper = keeper;
+        this.failures = new LogThrottle(Duration.ofSeconds(10), parts.clock());
         this.acks = core.acks().withinClientPatience();
         this.stats = core.stats().counters();
         this.store = core.host().store();
@@ -82,7 +85,7 @@ final class PopProcessor implements RequestProcessor {
         new Pop(header, ask, choice, reply).run(false);
     }
 
-    private final class Pop extends Poll {
+    private final class Pop extends Poll implements Reads.Reader {
         private final PopMessageRequestHeader header;
 
         Pop(PopMessageRequestHeader header, Ask ask, QueueChoice choice, Reply reply) {
@@ -132,10 +135,9 @@ final class PopProcessor implements RequestProcessor {
             try {
                 choice.fill(round, topic, config, mayBlock);
             } catch (RuntimeException e) {
-                if (records.messages() == 0) { // else one bad queue would keep back the others
-                    throw e;
-                }
+                round.failed(e); // what it has leased must still be sent
             }
+            report(round.failureOrNull());
             if (records.messages() > 0) {
                 requireRightsOnParent(records);
                 if (pace != null) {
@@ -145,16 +147,14 @@ final class PopProcessor implements RequestProcessor {
                     prefetcher.popped(records.grant().deadline());
                 }
                 deliver(records, round.rest(), mayBlock);
-            } else if (round.hasSkippedCold()) {
-                onColdReadThread(() -> run(true), records);
-            } else if (round.hasPassedMessages() && nanosLeft() > -SEARCH_NANOS) {
+            } else if (round.hasPassedMessages()
+                    && !round.hasSkippedCold()
+                    && nanosLeft() > -SEARCH_NANOS) {
                 reply().connection()
                         .ioThread()
                         .execute(() -> resume(Duration.ZERO)); // others get their turn first
-            } else if (round.awaitedFetchOrNull() != null) {
-                awaitArchive(round.awaitedFetchOrNull());
-            } else if (round.awaitsRepair()) {
-                await(REPAIRING, true, mayBlock);
+            } else if (round.laterOrNull() != null) {
+                awaitLater(round.laterOrNull());
             } else {
                 await(room == 0 ? parts.gate().atLimit(topic) : null, room == 0, mayBlock);
             }
@@ -172,22 +172,62 @@ final class PopProcessor implements RequestProcessor {
             }
         }
 
-        /** In short waits, between which it looks at the other queues. A pop that did not ask to wait does so too. */
-        private void awaitArchive(CompletableFuture<?> fetched) {
-            long overtime = Math.max(0, ARCHIVE_PATIENCE.toMillis() - header.pollTime());
-            if (nanosLeft() < -TimeUnit.MILLISECONDS.toNanos(overtime)) {
-                answerNothing(ArchiveNotReady.SLOW, false);
-                return;
+        /** An {@link MqException} was reported where it arose, and a refusal is no fault. */
+        private void report(RuntimeException failure) {
+            if (failure != null
+                    && !(failure instanceof MqException || failure instanceof RequestRefused)
+                    && failures.pass() != LogThrottle.SUPPRESSED) {
+                log.error(
+                        "a pop has left out a queue: run 'mqadmin storeVerify' group={} problem={}",
+                        ask.group(),
+                        failure.getMessage(),
+                        failure);
             }
-            Runnable again = () -> resume(Duration.ZERO);
-            Reads.afterFetch(
-                    fetched, ARCHIVE_WAIT, reply().connection().ioThread(), reply(), again, again);
+        }
+
+        /** In short waits, between which it looks at the other queues. */
+        private void awaitLater(Later later) {
+            later.throwIfFailed();
+            Later.Cause cause = later.cause();
+            long overtime =
+                    cause == Later.Cause.FETCH ? Math.max(0, FETCH_MILLIS - header.pollTime()) : 0;
+            if (cause != Later.Cause.DISK
+                    && nanosLeft() <= -TimeUnit.MILLISECONDS.toNanos(overtime)) {
+                answerNothing(cause.why, false);
+            } else {
+                Reads.await(later, Duration.ofMillis(cause.pauseMillis), coldRead, reply(), this);
+            }
+        }
+
+        @Override
+        public Object what() {
+            return ask;
+        }
+
+        @Override
+        public void readBlocking() {
+            run(true);
+        }
+
+        @Override
+        public void readAgain() {
+            resume(Duration.ZERO);
+        }
+
+        @Override
+        public void stillLater(Later later) {
+            readAgain();
         }
 
         private void deliver(PoppedRecords records, long rest, boolean mayBlock) {
             if (records.isCold(store)) {
                 if (!mayBlock) {
-                    onColdReadThread(() -> deliver(records, rest, true), records);
+                    Reads.continueOn(
+                            coldRead,
+                            reply(),
+                            ask,
+                            () -> deliver(records, rest, true),
+                            records::takeBack);
                     return;
                 }
                 stats.readCold();
@@ -245,10 +285,6 @@ final class PopProcessor implements RequestProcessor {
             return RemotingCommand.response(
                     ResponseCode.SERVICE_NOT_AVAILABLE,
                     "nothing was popped, since the order must be recorded first: " + why);
-        }
-
-        private void onColdReadThread(Runnable work, PoppedRecords records) {
-            Reads.continueOn(coldRead, reply(), ask, work, records::takeBack);
         }
 
         @Override

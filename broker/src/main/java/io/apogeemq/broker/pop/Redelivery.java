@@ -21,12 +21,15 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
-import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;
-import io.apogeemq.store.read.ArchiveNotReady;
+import io.apogeemq.store.read.QueueRead;
+import io.apogeemq.store.read.QueueRead.Later;
+import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +49,7 @@ final class Redelivery {
     /** As long as that consumer lets a listener work on a pulled message before it counts as failed. */
     private static final long LAPSE_PERIOD_MILLIS = Duration.ofMinutes(15).toMillis();
 
-    private final MessageReads store;
+    private final MessageStore store;
     private final Clock clock;
     private final LiveConfig live;
     private final MessageCopier copier;
@@ -76,38 +79,37 @@ final class Redelivery {
         return expired.sum();
     }
 
+    /** The message of a lease, for {@link #sendOn}. */
+    QueueRead read(PopQueue queue, Leased lease) {
+        try {
+            return store.queues()
+                    .read(ReadRequest.one(queue.topic(), queue.queueId(), lease.offset()), true);
+        } catch (RuntimeException e) { // the boundary of one message
+            warn(queue.owner(), e.toString());
+            return Later.after(CompletableFuture.failedFuture(e));
+        }
+    }
+
     /**
      * Whether the message has left its queue: it is copied, no longer stored, or another group's.
      *
      * @param isPulled whether retries go to the retry topic that the group pulls
-     * @throws ArchiveNotReady only if it {@code mayWait}: call again when the message is fetched
      */
-    boolean sendOn(PopQueue queue, Leased lease, boolean isPulled, boolean mayWait) {
-        boolean hasLeft = copy(queue, lease, isPulled, mayWait);
+    boolean sendOn(PopQueue queue, Leased lease, boolean isPulled, QueueRead read) {
+        boolean hasLeft = copy(queue, lease, isPulled, read);
         expired.add(lease.hasExpired() ? 1 : 0);
         return hasLeft;
     }
 
-    private boolean copy(PopQueue queue, Leased lease, boolean isPulled, boolean mayWait) {
-        try {
-            ReadResult result = store.read(OneMessage.at(queue, lease.offset()));
-            if (!(result instanceof ReadResult.Found found)) {
-                return OneMessage.isGone(result, lease.offset());
-            }
-            try (found) {
-                if (OneMessage.isGone(found, lease.offset())) {
-                    return true;
-                }
-                SourceRecord message = SourceRecord.of(found.slices().get(0));
-                byte[] properties = message.encodedProperties();
-                return queue.isForeign(properties, properties.length)
-                        || sendOn(queue, message, lease, isPulled);
-            }
-        } catch (ArchiveNotReady e) {
-            if (mayWait) {
-                throw e;
-            }
-            return false; // it comes again from its queue
+    private boolean copy(PopQueue queue, Leased lease, boolean isPulled, QueueRead read) {
+        if (!(read instanceof ReadResult.Found found)) {
+            return read.isGone(lease.offset()); // else it comes again from its queue
+        }
+        try (found) {
+            SourceRecord message = SourceRecord.of(found.slices().get(0));
+            byte[] properties = message.encodedProperties();
+            return queue.isForeign(properties, properties.length)
+                    || sendOn(queue, message, lease, isPulled);
         } catch (RuntimeException e) { // the boundary of one message
             warn(queue.owner(), e.toString());
             return false;

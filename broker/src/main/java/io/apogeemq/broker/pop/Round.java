@@ -1,12 +1,12 @@
 package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
-import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
-import io.apogeemq.store.read.ArchiveNotReady;
+import io.apogeemq.store.read.QueueRead;
+import io.apogeemq.store.read.QueueRead.Later;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import java.nio.ByteBuffer;
@@ -28,7 +28,7 @@ final class Round {
     /** For so long an urgent message that is on its way from the archive keeps back the less urgent ones. */
     private static final long URGENT_FETCH_MILLIS = 1000;
 
-    private final MessageReads store;
+    private final MessageStore store;
     private final Ask ask;
     private final PoppedRecords records;
     private final int maxMessages;
@@ -37,17 +37,17 @@ final class Round {
 
     private int maxNew;
     private long rest;
-    private boolean hasSkippedCold;
+
     private boolean isTurnOfCold;
     private boolean hasPassedMessages;
-    private boolean awaitsRepair;
-    private CompletableFuture<?> fetched; // null unless a queue waits for the archive
+    private Later later; // the shortest wait of any queue; null if none waits
+    private RuntimeException failure; // null unless a queue has failed
     private boolean isFetching; // of the last queue in order
     private boolean hasLeftUrgent;
 
     /** @param maxNew how many more leases the limits allow */
     Round(
-            MessageReads store,
+            MessageStore store,
             Ask ask,
             PoppedRecords records,
             int maxMessages,
@@ -68,22 +68,21 @@ final class Round {
         return rest;
     }
 
-    CompletableFuture<?> awaitedFetchOrNull() {
-        return fetched;
+    Later laterOrNull() {
+        return later;
+    }
+
+    RuntimeException failureOrNull() {
+        return failure;
     }
 
     boolean hasSkippedCold() {
-        return hasSkippedCold;
+        return Later.ON_DISK.equals(later);
     }
 
     /** Whether it went past unwanted messages, and stopped before the end of their queue. */
     boolean hasPassedMessages() {
         return hasPassedMessages;
-    }
-
-    /** Whether a queue has a message that is being repaired. */
-    boolean awaitsRepair() {
-        return awaitsRepair;
     }
 
     Ask ask() {
@@ -107,10 +106,10 @@ final class Round {
             }
             if (isFetching && queue.noteAwaited(records.grant().popTime()) < URGENT_FETCH_MILLIS) {
                 hasLeftUrgent = true;
-                fetched = fetched.exceptionally(failure -> null); // then the others get their turn
+                later = later.withoutFailure(); // then the others get their turn
             }
             hasLeftUrgent |=
-                    hasSkippedCold
+                    hasSkippedCold()
                             || hasPassedMessages
                             || (records.has(queue) && maxNew > 0 && ask.hasWork(queue, store));
         }
@@ -189,11 +188,10 @@ final class Round {
         }
         queue.takeBackAttempt(ask.attemptId());
         if (room() > 0) {
-            var ahead = new LookAhead(store, ask, queue, this::isLeftOut, this::readOrAwait);
+            var ahead = new LookAhead(this, queue);
             ahead.run(room(), maxNew);
             maxNew -= ahead.added();
             hasPassedMessages |= ahead.isUnfinished();
-            awaitsRepair |= ahead.awaitsRepair();
         }
         if (room() > 0) {
             takeReturned(queue);
@@ -213,7 +211,7 @@ final class Round {
         if (ask.startsAtFirst() || queue.mark() != TopicMark.ORIGINAL || begin >= end) {
             queue.startAt(begin);
         } else if (!mayBlock) {
-            hasSkippedCold = true;
+            later = Later.ON_DISK;
         } else {
             long first = store.physicalOffset(queue.topic(), queue.queueId(), begin);
             boolean isYoung =
@@ -237,23 +235,12 @@ final class Round {
         for (long from = queue.readFrom(grant);
                 from >= 0 && wanted > 0;
                 from = queue.readFrom(grant)) {
-            var read =
-                    new ReadRequest(
-                            queue.topic(),
-                            queue.queueId(),
-                            from,
-                            wanted,
-                            maxBytes - records.bytes(),
-                            queue.ownOf(ask.filter()));
-            if (isLeftOut(read)) {
-                return;
-            }
-            ReadResult result = readOrAwait(read);
+            QueueRead result = readFrom(queue, from, wanted, maxBytes - records.bytes());
             if (!(result instanceof ReadResult.Found found)) {
                 pass(queue, from, result);
                 return;
             }
-            long[] offsets = offsetsOf(found, from, store.isLightQueue(queue.topic()));
+            long[] offsets = offsetsOf(queue, found, from);
             int[] attempts =
                     offsets.length == 0
                             ? null
@@ -272,48 +259,64 @@ final class Round {
         }
     }
 
-    /** A queue whose messages are on their way from the archive keeps back no other, unless it is more urgent. */
-    private ReadResult readOrAwait(ReadRequest read) {
+    /** The next messages that the pop wants. */
+    QueueRead readFrom(PopQueue queue, long from, int messages, int bytes) {
+        var read =
+                new ReadRequest(
+                        queue.topic(),
+                        queue.queueId(),
+                        from,
+                        messages,
+                        bytes,
+                        queue.ownOf(ask.filter()));
         try {
-            return store.read(read);
-        } catch (ArchiveNotReady e) {
-            isFetching |= !e.fetched().isCompletedExceptionally();
-            fetched = fetched == null || fetched.isCompletedExceptionally() ? e.fetched() : fetched;
-        } catch (MqException e) { // a damaged block
-            fetched = fetched == null ? CompletableFuture.failedFuture(e) : fetched;
+            return noted(store.queues().readPastLoss(read, mayBlock));
+        } catch (RuntimeException e) {
+            return failed(e);
         }
-        return new ReadResult.NothingYet(read.queueOffset(), read.queueOffset());
     }
 
-    private boolean isLeftOut(ReadRequest read) {
-        boolean isCold = !mayBlock && store.mayBeCold(read);
-        hasSkippedCold |= isCold;
-        isTurnOfCold |= isCold && records.messages() == 0;
-        return isCold;
+    /** The message of a lease. */
+    QueueRead readAt(PopQueue queue, long offset) {
+        var read = ReadRequest.one(queue.topic(), queue.queueId(), offset);
+        try {
+            return noted(store.queues().read(read, mayBlock));
+        } catch (RuntimeException e) {
+            return failed(e);
+        }
+    }
+
+    /** The failure is the answer only if no other queue has anything to give. */
+    QueueRead failed(RuntimeException cause) {
+        failure = cause;
+        return noted(Later.after(CompletableFuture.failedFuture(cause)));
+    }
+
+    /** A queue that has to wait keeps back no other, unless it is more urgent. */
+    private QueueRead noted(QueueRead read) {
+        if (read instanceof Later it) {
+            later = later == null || it.endsBefore(later) ? it : later;
+            isTurnOfCold |= it.cause() == Later.Cause.DISK && records.messages() == 0;
+            isFetching |= it.cause() == Later.Cause.FETCH && !it.hasFailed();
+        }
+        return read;
     }
 
     /** Goes past messages that the filter does not want, or that have expired. */
-    private void pass(PopQueue queue, long from, ReadResult result) {
-        awaitsRepair |= result.awaitsRepair();
-        long to = behind(result, from);
+    private void pass(PopQueue queue, long from, QueueRead result) {
+        long to = result.behind(from);
         if (to > from) {
             queue.leaseOrNull(from, new long[0], to, records.grant());
             hasPassedMessages |= to < store.maxOffset(queue.topic(), queue.queueId());
         }
     }
 
-    /** Where to go on after a read without messages. */
-    static long behind(ReadResult result, long from) {
-        if (result instanceof ReadResult.NoMatchUntil none) {
-            return none.nextOffset();
-        }
-        return result instanceof ReadResult.OutOfRange range ? range.minOffset() : from;
-    }
-
     /** Empty if several records don't tell their offsets, as in logs that another broker has renumbered. */
-    static long[] offsetsOf(ReadResult.Found found, long from, boolean isLight) {
+    long[] offsetsOf(PopQueue queue, ReadResult.Found found, long from) {
         long[] offsets = new long[found.messages()];
-        boolean hasNoGap = isLight || found.nextOffset() - from == offsets.length;
+        boolean hasNoGap =
+                found.nextOffset() - from == offsets.length
+                        || !store.queues().ownsRecords(queue.topic(), queue.queueId());
         if (offsets.length == 1 || hasNoGap) {
             for (int i = 0; i < offsets.length; i++) { // without a cache miss for each record
                 offsets[i] = found.nextOffset() - offsets.length + i;
@@ -347,15 +350,8 @@ final class Round {
         try {
             for (int bytes = records.bytes(); index < leased.size() && bytes < maxBytes; index++) {
                 long offset = leased.get(index).offset();
-                ReadRequest read = OneMessage.at(queue, offset);
-                ReadResult result =
-                        isLeftOut(read)
-                                ? new ReadResult.NothingYet(offset, offset)
-                                : readOrAwait(read);
-                if (OneMessage.isGone(result, offset)) {
-                    if (result instanceof ReadResult.Found other) {
-                        other.close();
-                    }
+                QueueRead result = readAt(queue, offset);
+                if (result.isGone(offset)) {
                     queue.acknowledge(offset, popTime);
                     hasPassedMessages = true; // the next of its key is ready now
                 } else if (result instanceof ReadResult.Found found) {
@@ -363,7 +359,7 @@ final class Round {
                     slices.add(found.slices().get(0));
                     bytes += found.bytes();
                 } else {
-                    awaitsRepair |= result.awaitsRepair();
+
                     break;
                 }
             }

@@ -22,9 +22,10 @@ import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.transport.Connection;
-import io.apogeemq.store.MessageReads;
-import io.apogeemq.store.read.ArchiveNotReady;
+import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.EntryFilter;
+import io.apogeemq.store.read.QueueRead;
+import io.apogeemq.store.read.QueueRead.Later;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import java.time.Duration;
@@ -54,9 +55,9 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private static final Duration SHORT_HOLD = Duration.ofSeconds(2);
 
     /** Apache's pull consumers give up after ten seconds. */
-    private static final Duration ARCHIVE_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    private final MessageReads store;
+    private final MessageStore store;
     private final ConsumerOffsets offsets;
     private final ClientOffsets clients;
     private final LogTruncation truncation;
@@ -138,7 +139,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
 
     /** Answers that there is nothing new; after a pause, since clients ask again at once. */
     private void putOff(Pull pull) {
-        ReadResult nothing = nothingNew(pull);
+        QueueRead nothing = nothingNew(pull);
         pull.reply().markLongPolling();
         pull.reply()
                 .connection()
@@ -149,7 +150,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
                         TimeUnit.MILLISECONDS);
     }
 
-    private ReadResult nothingNew(Pull pull) {
+    private QueueRead nothingNew(Pull pull) {
         ReadRequest read = pull.read();
         long offset = read.queueOffset();
         return new ReadResult.NothingYet(
@@ -208,49 +209,25 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     }
 
     private void read(Pull pull, boolean mayWait) {
-        ReadRequest read = pull.visible();
-        if (store.mayBeCold(read)) {
-            readCold(pull, read);
+        answer(pull, readStore(pull, false), mayWait, false);
+    }
+
+    private void await(Pull pull, Later later) {
+        if (pull.reply().connection().isOpen()) {
+            Reads.await(later, PATIENCE, coldRead, pull.reply(), new Postponed(pull));
         } else {
-            readAndAnswer(pull, read, mayWait, false);
-        }
-    }
-
-    /** Cold reads are not at the end of the queue, so there is nothing to wait for. */
-    private void readCold(Pull pull, ReadRequest read) {
-        onColdReadThread(pull, () -> readAndAnswer(pull, read, false, true), () -> {});
-    }
-
-    private void readAndAnswer(Pull pull, ReadRequest read, boolean mayWait, boolean mayBlock) {
-        try {
-            answer(pull, readStore(pull, read), mayWait, mayBlock);
-        } catch (ArchiveNotReady e) {
-            awaitArchive(pull, e);
-        }
-    }
-
-    private void awaitArchive(Pull pull, ArchiveNotReady missing) {
-        Reply reply = pull.reply();
-        if (!reply.connection().isOpen()) {
             abandon(pull);
-            return;
         }
-        Reads.afterFetch(
-                missing.fetched(),
-                ARCHIVE_PATIENCE,
-                reply.connection().ioThread(),
-                reply,
-                () -> resume(pull, Duration.ZERO),
-                () -> Reads.failAsLate(reply));
     }
 
     private void onColdReadThread(Pull pull, Runnable work, Runnable ifNotDone) {
         Reads.continueOn(coldRead, pull.reply(), pull.read(), work, ifNotDone);
     }
 
-    private ReadResult readStore(Pull pull, ReadRequest read) {
-        ReadResult result = store.read(read);
-        if (result instanceof ReadResult.NoMatchUntil none) {
+    private QueueRead readStore(Pull pull, boolean mayBlock) {
+        ReadRequest read = pull.visible();
+        QueueRead result = store.queues().readPastLoss(read, mayBlock);
+        if (result instanceof QueueRead.Passed none) {
             offsets.recordPassed(
                     pull.header().consumerGroup(),
                     read.topic(),
@@ -261,17 +238,15 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         return result;
     }
 
-    private void answer(Pull pull, ReadResult result, boolean mayWait, boolean mayBlock) {
+    private void answer(Pull pull, QueueRead result, boolean mayWait, boolean mayBlock) {
         // Asked after the read: a takeover may have begun.
         if (store.hasUnconfirmedTail() || clients.mayBelongToAnotherLog()) {
             if (result instanceof ReadResult.Found found) {
                 found.close();
             }
             putOff(pull);
-        } else if (result instanceof ReadResult.NoMatchUntil none
-                && none.awaitsRepair()
-                && none.nextOffset() == pull.read().queueOffset()) {
-            putOff(pull);
+        } else if (result instanceof Later later) {
+            await(pull, later);
         } else if (result instanceof ReadResult.Found found) {
             // A light queue may have got its parent after the rights were checked.
             boolean mayHaveChanged =
@@ -305,7 +280,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private void deliverIfStillAllowed(Pull pull, ReadResult.Found found, boolean mayBlock) {
         if (!mayBlock && journal.isBehind()) {
             found.close();
-            readCold(pull, pull.visible());
+            await(pull, Later.ON_DISK);
             return;
         }
         try {
@@ -366,14 +341,14 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         answerUnlessParked(pull, nothingNew(pull), longPolls.hold(pull, longest, this, isReleased));
     }
 
-    private boolean mayBeArchived(Pull pull, ReadResult result) {
+    private boolean mayBeArchived(Pull pull, QueueRead result) {
         return result instanceof ReadResult.OutOfRange range
                 && pull.read().queueOffset() < range.minOffset()
                 && outlivesLog.test(pull.read().topic());
     }
 
     /** Whether the pull requests the next message of the queue. */
-    private static boolean isAtEnd(Pull pull, ReadResult result) {
+    private static boolean isAtEnd(Pull pull, QueueRead result) {
         return result instanceof ReadResult.NothingYet
                 || result instanceof ReadResult.NoSuchQueue && pull.read().queueOffset() == 0;
     }
@@ -408,12 +383,12 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         pull.reply().send(PullReply.found(pull, found, next));
     }
 
-    private void park(Pull pull, ReadResult result, Duration longest) {
+    private void park(Pull pull, QueueRead result, Duration longest) {
         answerUnlessParked(pull, result, longPolls.park(pull, longest, this));
     }
 
     private static void answerUnlessParked(
-            Pull pull, ReadResult result, LongPollTable.ParkResult parked) {
+            Pull pull, QueueRead result, LongPollTable.ParkResult parked) {
         if (parked instanceof LongPollTable.Full full) {
             pull.reply().fail(ResponseCode.SYSTEM_BUSY, full.why());
         } else if (parked == LongPollTable.Result.CLOSED) {
@@ -462,8 +437,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             }
         } catch (PullRefused e) {
             pull.reply().send(PullReply.refused(e));
-        } catch (ArchiveNotReady e) {
-            awaitArchive(pull, e);
+
         } catch (RuntimeException e) { // otherwise nobody would answer
             Reads.fail(pull.reply(), pull.read(), e);
         }
@@ -471,9 +445,8 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
 
     /** Only the properties tell whether the pull wants what woke it; if not, it waits on behind it. */
     private void readArrived(Pull pull, Duration left) {
-        ReadResult result = readStore(pull, pull.visible());
-        if (result instanceof ReadResult.NoMatchUntil none
-                && none.nextOffset() == none.maxOffset()) {
+        QueueRead result = readStore(pull, true); // what has just arrived is in memory
+        if (result instanceof QueueRead.Passed none && none.nextOffset() == none.maxOffset()) {
             park(pull.with(none.nextOffset(), pull.read().filter()), result, left);
         } else {
             answer(pull, result, false, false);
@@ -489,5 +462,45 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     /** How often a quota has kept messages back. */
     long throttled() {
         return throttled.sum();
+    }
+
+    /** A pull of messages that can be read later. It is not at the end of its queue, so it does not park. */
+    private final class Postponed implements Reads.Reader {
+        private final Pull pull;
+
+        Postponed(Pull pull) {
+            this.pull = pull;
+        }
+
+        @Override
+        public Object what() {
+            return pull.read();
+        }
+
+        @Override
+        public void readBlocking() {
+            answer(pull, readStore(pull, true), false, true);
+        }
+
+        @Override
+        public void readAgain() {
+            resume(pull, Duration.ZERO);
+        }
+
+        @Override
+        public void stillLater(Later later) {
+            switch (later.cause()) {
+                case FETCH -> Reads.failAsLate(pull.reply());
+                case REPAIR -> pull.reply().send(PullReply.nothing(pull, nothingNew(pull)));
+                default -> pull.reply().send(PullReply.nothing(pull, askAgain(pull.read())));
+            }
+        }
+
+        private QueueRead askAgain(ReadRequest read) {
+            return new QueueRead.Filtered(
+                    read.queueOffset(),
+                    store.minOffset(read.topic(), read.queueId()),
+                    store.maxOffset(read.topic(), read.queueId()));
+        }
     }
 }

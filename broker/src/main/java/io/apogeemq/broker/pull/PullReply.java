@@ -5,6 +5,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pull.PullMessageResponseHeader;
+import io.apogeemq.store.read.QueueRead;
 import io.apogeemq.store.read.ReadResult;
 
 /**
@@ -40,7 +41,7 @@ final class PullReply {
     }
 
     /** The answer without messages. */
-    static RemotingCommand nothing(Pull pull, ReadResult result) {
+    static RemotingCommand nothing(Pull pull, QueueRead result) {
         if (result instanceof ReadResult.NothingYet end) {
             return end.maxOffset() == 0
                     ? emptyQueue(pull)
@@ -53,7 +54,7 @@ final class PullReply {
                                     end.minOffset(),
                                     end.maxOffset()));
         }
-        if (result instanceof ReadResult.NoMatchUntil none) {
+        if (result instanceof QueueRead.Passed none) {
             return RemotingCommand.response(
                     ResponseCode.PULL_RETRY_IMMEDIATELY,
                     "NO_MATCHED_MESSAGE",

@@ -5,7 +5,7 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.store.read.ArchiveNotReady;
+import io.apogeemq.store.read.QueueRead.Later;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -19,7 +19,47 @@ import org.slf4j.LoggerFactory;
 public final class Reads {
     private static final Logger log = LoggerFactory.getLogger(Reads.class);
 
+    /** A pull or a pop, as far as {@link #await} has to know it. */
+    public interface Reader {
+        /** What it reads, for the log. */
+        Object what();
+
+        /** On a thread that may wait for the disk. */
+        void readBlocking();
+
+        /** On the io thread. */
+        void readAgain();
+
+        /** On the io thread, after a wait that has brought no news. */
+        void stillLater(Later later);
+    }
+
     private Reads() {}
+
+    /**
+     * Waits for what a read lacks, and holds no thread meanwhile. A failed fetch is the answer.
+     *
+     * @param longest for a fetch; the other causes have their own short pause
+     */
+    public static void await(
+            Later later, Duration longest, Executor coldRead, Reply reply, Reader reader) {
+        var ioThread = reply.connection().ioThread();
+        Runnable ifLate = () -> reader.stillLater(later);
+        switch (later.cause()) {
+            case DISK -> continueOn(coldRead, reply, reader.what(), reader::readBlocking, () -> {});
+            case FETCH ->
+                    afterFetch(
+                            later.fetched(), longest, ioThread, reply, reader::readAgain, ifLate);
+            case ENTRIES, REPAIR -> {
+                reply.markLongPolling();
+                Executor afterPause =
+                        task ->
+                                ioThread.schedule(
+                                        task, later.cause().pauseMillis, TimeUnit.MILLISECONDS);
+                continueOn(afterPause, reply, reader.what(), ifLate, () -> {});
+            }
+        }
+    }
 
     /**
      * Continues a read on a thread that may wait for the disk.
@@ -79,17 +119,17 @@ public final class Reads {
                     if (isRejected.get()) {
                         failAsLate(reply);
                     } else if (fetched.isDone()) {
-                        ArchiveNotReady.resultOf(fetched);
+                        Later.after(fetched).throwIfFailed();
                         work.run();
                     } else {
                         ifLate.run();
                     }
                 };
-        continueOn(later, reply, "of the archive", continuing, () -> {});
+        continueOn(later, reply, "after a fetch", continuing, () -> {});
     }
 
     public static void failAsLate(Reply reply) {
-        reply.fail(ResponseCode.SYSTEM_BUSY, ArchiveNotReady.SLOW);
+        reply.fail(ResponseCode.SYSTEM_BUSY, Later.Cause.FETCH.why);
     }
 
     public static void fail(Reply reply, Object what, RuntimeException cause) {

@@ -4,12 +4,11 @@ import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
-import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.QueueCursor;
+import io.apogeemq.store.QueueCursor.Step;
 import io.apogeemq.store.index.IndexStats;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
-import io.apogeemq.store.read.EntryFilter;
-import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,13 +20,6 @@ import java.util.function.Predicate;
  * <p>Threads: safe for any thread that may wait for the disk.
  */
 final class HalfReader {
-    enum Result {
-        FOUND,
-        /** Stored, but not yet visible, or its queue is being repaired. */
-        NOT_YET,
-        /** Damaged, or its log file is gone. */
-        LOST
-    }
 
     private static final int MOST_WITH_ONE_KEY = 1000;
 
@@ -99,32 +91,20 @@ final class HalfReader {
     }
 
     /** Passes the half message to {@code use} if it is found; it is valid until that returns. */
-    Result read(long queueOffset, Consumer<HalfRecord> use) {
-        ReadResult result =
-                store.read(
-                        new ReadRequest(
-                                TopicName.TRANSACTION_HALF,
-                                0,
-                                queueOffset,
-                                1,
-                                Integer.MAX_VALUE,
-                                EntryFilter.ALL));
-        if (result instanceof ReadResult.Found found) {
-            try (found) {
-                MappedSlice slice = found.slices().get(0);
-                HalfRecord half = new HalfRecord(SourceRecord.of(slice));
-                if (half.record().queueOffset() != queueOffset) {
-                    return Result.LOST; // the reader goes over what is damaged
-                }
-                use.accept(half);
-                return Result.FOUND;
-            }
-        }
-        boolean isLost =
-                (result instanceof ReadResult.NoMatchUntil damaged
-                                && damaged.nextOffset() > queueOffset)
-                        || (result instanceof ReadResult.OutOfRange range
-                                && queueOffset < range.minOffset());
-        return isLost ? Result.LOST : Result.NOT_YET;
+    Step read(long queueOffset, Consumer<HalfRecord> use) {
+        return at(queueOffset).next(1, found -> use.accept(halfIn(found)));
+    }
+
+    /** The same, but waits for a repair. */
+    void readWaiting(long queueOffset, Consumer<HalfRecord> use) {
+        at(queueOffset).readTo(queueOffset + 1, () -> true, found -> use.accept(halfIn(found)));
+    }
+
+    private QueueCursor at(long queueOffset) {
+        return store.queues().cursor(TopicName.TRANSACTION_HALF, 0, queueOffset);
+    }
+
+    private static HalfRecord halfIn(ReadResult.Found found) {
+        return new HalfRecord(SourceRecord.of(found.slices().get(0)));
     }
 }

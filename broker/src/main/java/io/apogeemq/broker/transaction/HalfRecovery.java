@@ -131,11 +131,9 @@ final class HalfRecovery {
         Set<HalfRecord.Identity> storedAgain = new HashSet<>();
         Consumer<HalfRecord> look = half -> lookAt(half, copied, storedAgain);
         for (long at = halves.end() - 1; at >= first; at--) {
-            if (halves.isOpen(at) && reader.read(at, look) == HalfReader.Result.NOT_YET) {
-                // Otherwise one that has a copy would stay open, and be committed twice.
-                store.repairs()
-                        .awaitRepair(store.physicalOffset(TopicName.TRANSACTION_HALF, 0, at));
-                reader.read(at, look);
+            if (halves.isOpen(at)) {
+                // Without the wait, one that has a copy would stay open, and be committed twice.
+                reader.readWaiting(at, look);
             }
         }
     }

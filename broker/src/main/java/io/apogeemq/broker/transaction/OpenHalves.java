@@ -3,6 +3,7 @@ package io.apogeemq.broker.transaction;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.QueueCursor.Step;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -21,7 +22,7 @@ public final class OpenHalves {
         long next = halves.nextOpen(0);
         int read = 0;
         for (; next != HalfMessages.NONE && read < MOST_READ; read++) {
-            if (reader.read(next, half -> add(half, store)) != HalfReader.Result.FOUND) {
+            if (reader.read(next, half -> add(half, store)) != Step.FOUND) {
                 byTopic.merge(TopicName.TRANSACTION_HALF, 1, Integer::sum);
             }
             next = halves.nextOpen(next + 1);

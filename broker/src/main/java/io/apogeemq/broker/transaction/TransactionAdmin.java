@@ -23,6 +23,7 @@ import io.apogeemq.remoting.protocol.transaction.OpenTransaction;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.QueueCursor.Step;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.file.MappedSlice;
 import java.time.Duration;
@@ -94,7 +95,7 @@ public final class TransactionAdmin {
             if (scope.isAll()
                     || deadline.hasPassed()
                     || reader.read(next, it -> topics.add(it.record().addressedTopic()))
-                            != HalfReader.Result.FOUND) {
+                            != Step.FOUND) {
                 unread++;
             }
         }

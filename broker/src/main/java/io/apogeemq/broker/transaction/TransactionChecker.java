@@ -7,6 +7,7 @@ import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.QueueCursor.Step;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.retention.LogHolds;
 import java.time.Duration;
@@ -118,8 +119,8 @@ final class TransactionChecker implements TimedWork {
     }
 
     private void visit(long queueOffset, TransactionConfig now) {
-        HalfReader.Result result = reader.read(queueOffset, half -> lookAfter(half, now));
-        if (result == HalfReader.Result.LOST) {
+        Step result = reader.read(queueOffset, half -> lookAfter(half, now));
+        if (result == Step.LOST) {
             log.error(
                     "a half message can't be read, its transaction ends without a decision"
                             + " queueOffset={}",

@@ -122,7 +122,7 @@ public final class ArchivingBroker implements AutoCloseable {
     }
 
     /** What a consumer of queue 0 gets from an offset on, until a pull brings nothing. */
-    List<MessageExt> read(String topic, long from) {
+    public List<MessageExt> read(String topic, long from) {
         List<MessageExt> all = new ArrayList<>();
         Answer answer = fixture.pull(topic, 0, from);
         while (answer.code() == ResponseCode.SUCCESS) {
@@ -147,7 +147,7 @@ public final class ArchivingBroker implements AutoCloseable {
         fixture.awaitVisible(topic, queueId, last + 1);
     }
 
-    void sendBatch(String topic, List<Message> batch) {
+    public void sendBatch(String topic, List<Message> batch) {
         var header =
                 new SendMessageRequestHeader(
                         "PG",
@@ -200,7 +200,7 @@ public final class ArchivingBroker implements AutoCloseable {
         until(() -> status().problems().toString().contains(words));
     }
 
-    ArchiveStatus.Topic awaitArchived(String topic) {
+    public ArchiveStatus.Topic awaitArchived(String topic) {
         until(() -> status(topic).waitingMessages() == 0);
         return status(topic);
     }

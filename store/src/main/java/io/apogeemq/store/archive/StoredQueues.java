@@ -8,6 +8,7 @@ import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.queue.EntryBuffer;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.MessageReader;
+import io.apogeemq.store.read.QueueRead;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import io.apogeemq.store.repair.LogRepairs;
@@ -125,7 +126,7 @@ public final class StoredQueues {
                             BYTES_PER_READ,
                             EntryFilter.ALL,
                             true);
-            ReadResult result = reader.readWithExpired(request);
+            QueueRead result = reader.readWithExpired(request);
             long next = at;
             if (result instanceof ReadResult.Found found) {
                 try (found) {

@@ -27,12 +27,8 @@ public interface ArchivedQueues {
     /** The end of what was ever archived; 0 if nothing was. */
     long nextOffset(String topic, int queueId);
 
-    /**
-     * Reads from an offset in [minOffset, logBegins).
-     *
-     * @throws ArchiveNotReady if the messages have to be fetched first
-     */
-    ReadResult read(ReadRequest request, long minOffset, long logBegins, long maxOffset);
+    /** Reads from an offset in [minOffset, logBegins), or starts to fetch the messages. */
+    QueueRead read(ReadRequest request, long minOffset, long logBegins, long maxOffset);
 
     /** Offset of the first archived message that was stored at a time or later; else {@link #NOTHING}. Waits. */
     long firstSince(String topic, int queueId, long timestamp);

@@ -109,6 +109,7 @@ public final class BlockReader {
         private int passed;
         private long unpackedBytes;
         private boolean isFull;
+        private boolean isLost;
 
         private Read(ReadRequest request) {
             this.request = request;
@@ -130,7 +131,10 @@ public final class BlockReader {
 
         private void take(ByteBuffer block, int at) {
             long first = block.getLong(at + RecordLayout.QUEUE_OFFSET);
-            next = Math.max(next, first);
+            if (first > next) { // those between were lost before they were archived
+                endAtLoss(first);
+                return;
+            }
             if (filter == EntryFilter.ALL
                     && !SysFlag.isInnerBatch(block.getInt(at + RecordLayout.SYS_FLAG))) {
                 add(copyOf(block, at), 1, first + 1);
@@ -145,13 +149,20 @@ public final class BlockReader {
             OpenBatch batch = batchOrNull(block, at, record);
             if (batch != null) {
                 unpack(batch);
-            } else if (next == first
-                    && filter.accepts(record.tagHash())
+            } else if (next > first) { // a batch that can't be opened is one message
+                endAtLoss(end);
+            } else if (filter.accepts(record.tagHash())
                     && properties.accepts(record.propertiesArray(), record.propertiesBytes())) {
-                add(copyOf(block, at), 1, end);
+                add(copyOf(block, at), 1, first + 1);
             } else {
                 pass(end);
             }
+        }
+
+        private void endAtLoss(long behind) {
+            isLost = next == request.queueOffset();
+            next = isLost ? behind : next;
+            isFull = true;
         }
 
         private void unpack(OpenBatch batch) {
@@ -190,9 +201,12 @@ public final class BlockReader {
                     && unpackedBytes < MAX_UNPACKED_BYTES;
         }
 
-        public ReadResult result(long minOffset, long maxOffset) {
+        public QueueRead result(long minOffset, long maxOffset) {
+            if (isLost) {
+                return new QueueRead.Lost(next, minOffset, maxOffset);
+            }
             return messages == 0
-                    ? new ReadResult.NoMatchUntil(next, minOffset, maxOffset)
+                    ? new QueueRead.Filtered(next, minOffset, maxOffset)
                     : new ReadResult.Found(slices, next, minOffset, maxOffset, messages, bytes);
         }
     }

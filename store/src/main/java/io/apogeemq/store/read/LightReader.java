@@ -2,20 +2,57 @@ package io.apogeemq.store.read;
 
 import io.apogeemq.store.light.LightEntry;
 import io.apogeemq.store.light.LightQueueView;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 
 /** Reads the messages of a light queue. Threads: any. */
-final class LightReader {
+public record LightReader(LightQueueView queue, MessageReader reader) implements LogQueue {
 
     /** Each entry may cost a system call. */
     private static final int MAX_ENTRIES = 256;
 
     private static final int MIN_FILTERED_ENTRIES = 32;
 
-    private LightReader() {}
+    @Override
+    public long minOffset() {
+        return queue.minOffset();
+    }
 
-    static ReadResult read(
-            LightQueueView queue, ReadRequest request, SliceCollector slices, RecordTrust trust) {
+    @Override
+    public long maxOffset() {
+        return queue.maxOffset();
+    }
+
+    @Override
+    public boolean ownsRecords() {
+        return false;
+    }
+
+    @Override
+    public long offsetByTime(long timestamp, TimeBoundary boundary) {
+        if (boundary == TimeBoundary.LOWER) {
+            return queue.firstSince(timestamp, reader.timeline());
+        }
+        long after = Math.min(timestamp, Long.MAX_VALUE - 1) + 1;
+        return Math.max(minOffset(), queue.firstSince(after, reader.timeline()) - 1);
+    }
+
+    @Override
+    public long storeTimestamp(long queueOffset) {
+        List<LightEntry> one = queue.read(queueOffset, queueOffset + 1);
+        return one.isEmpty() ? NONE : one.get(0).storeTimestamp();
+    }
+
+    /** Its entries are about as old as their records. */
+    @Override
+    public boolean mayBeCold(ReadRequest request) {
+        long from = request.queueOffset();
+        return from < maxOffset() && reader.mayBeEvicted(queue.earliestRecord(from));
+    }
+
+    @Override
+    public QueueRead read(ReadRequest request) {
         long min = queue.minOffset();
         long max = queue.maxOffset();
         long from = request.queueOffset();
@@ -30,30 +67,15 @@ final class LightReader {
                         request.maxMessages(),
                         request.filter() == EntryFilter.ALL ? 1 : MIN_FILTERED_ENTRIES);
         long to = Math.min(max, from + Math.min(MAX_ENTRIES, wanted));
+        SliceCollector slices = reader.collector(request);
         boolean done = false;
         try {
-            List<LightEntry> entries = queue.read(from, to);
-            // The dispatch may have skipped a record that is being repaired.
-            long gap = from;
-            while (gap - from < entries.size()
-                    && entries.get((int) (gap - from)).queueOffset() == gap) {
-                gap++;
-            }
-            boolean waits = gap < to && slices.awaitsRepairBelow(queue.earliestRecord(max - 1));
-            long next =
-                    waits
-                            ? collect(
-                                    entries.subList(0, (int) (gap - from)),
-                                    gap,
-                                    request,
-                                    slices,
-                                    trust)
-                            : collect(entries, to, request, slices, trust);
+            long next = collect(queue.read(from, to), to, request, slices);
             done = true;
-            return slices.messages() == 0
-                    ? new ReadResult.NoMatchUntil(next, min, max, slices.awaitedOffset())
-                    : new ReadResult.Found(
-                            slices.finish(), next, min, max, slices.messages(), slices.bytes());
+            return slices.outcome(from, next, min, max);
+        } catch (InternalError e) { // thrown when a mapped page can't be read
+            throw new UncheckedIOException(
+                    "the log can't be read", new IOException(e.getMessage(), e));
         } finally {
             if (!done) {
                 slices.discard();
@@ -65,33 +87,37 @@ final class LightReader {
      * Returns the offset of the next read. The messages are those just before it, without a gap: their
      * records don't show the offsets in a light queue.
      */
-    private static long collect(
-            List<LightEntry> entries,
-            long to,
-            ReadRequest request,
-            SliceCollector slices,
-            RecordTrust trust) {
-        long next = to;
+    private long collect(
+            List<LightEntry> entries, long to, ReadRequest request, SliceCollector slices) {
+        long next = request.queueOffset();
         for (LightEntry entry : entries) {
+            if (entry.queueOffset() != next) {
+                return endAtGap(next, entry.queueOffset(), request, slices);
+            }
             int before = slices.messages();
-            if ((before > 0 && entry.queueOffset() != next)
-                    || before == request.maxMessages()
-                    || !slices.hasRoom(entry.recordBytes(), request)) {
-                break;
+            if (before == request.maxMessages() || !slices.hasRoom(entry.recordBytes(), request)) {
+                return next;
             }
-            boolean isLost =
-                    request.filter().accepts(entry.tagsCode())
-                            && !slices.addOfLightQueue(entry.physicalOffset(), entry.recordBytes());
-            if (slices.messages() > before) {
-                next = entry.queueOffset() + 1;
-            } else if (before > 0) {
-                break;
-            } else if (isLost && slices.awaitsRepair(entry.physicalOffset())) {
-                return entry.queueOffset();
-            } else if (isLost) {
-                trust.reportUnlessExpired(entry.physicalOffset());
+            long record = entry.physicalOffset();
+            if (request.filter().accepts(entry.tagsCode())
+                    && !slices.add(null, SliceCollector.ANY_OFFSET, record, entry.recordBytes())) {
+                long damaged = reader.hasLeftTheLog(record) ? NONE : record;
+                return slices.awaitsRepair(record)
+                        ? next
+                        : slices.endAtLoss(request, next, next + 1, damaged);
             }
+            if (before > 0 && slices.messages() == before) {
+                return next;
+            }
+            next++;
         }
-        return next;
+        return next == to ? to : endAtGap(next, to, request, slices);
+    }
+
+    /** The dispatch may have skipped a record that is being repaired. */
+    private long endAtGap(long from, long to, ReadRequest request, SliceCollector slices) {
+        return slices.awaitsRepairBelow(queue.earliestRecord(maxOffset() - 1))
+                ? from
+                : slices.endAtLoss(request, from, to, NONE);
     }
 }

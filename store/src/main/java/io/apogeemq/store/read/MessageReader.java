@@ -9,7 +9,6 @@ import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.MappedSlice;
-import io.apogeemq.store.light.LightQueueView;
 import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.queue.ConsumeQueueEntry;
 import io.apogeemq.store.queue.ConsumeQueueTable;
@@ -21,16 +20,14 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongFunction;
 
 /**
  * Reads messages by queue and by physical offset: looks up the queue entries, applies the filter,
  * and returns leased slices of the log.
  *
- * <p>Entries are checked against their records; those that don't match are restored or skipped,
- * and damaged records are skipped unless they are being repaired. Of records that are {@link RecordTrust trusted}, no checksums are
+ * <p>Entries are checked against their records; those that don't match are restored,
+ * and a read ends at a damaged record. Of records that are {@link RecordTrust trusted}, no checksums are
  * verified, and only the first and the last that a read takes from a batch are looked at.
  *
  * <p>Threads: any. Only reads of old records take a lock, in {@link ReadAhead}.
@@ -56,9 +53,6 @@ public final class MessageReader {
 
     /** No store time: earlier than any. */
     public static final long NO_TIME = Long.MIN_VALUE;
-
-    /** For a reader that has no other copy of any message. */
-    public static final LongPredicate NOWHERE_ELSE = queueOffset -> false;
 
     private static final long ABSENT = Long.MIN_VALUE;
 
@@ -107,29 +101,25 @@ public final class MessageReader {
         this.packed = new PackedRecords(commitLog, trust);
     }
 
-    /** Hot: allocates the result and one slice per contiguous run; no copy of any record. */
-    public ReadResult read(ReadRequest request) {
-        return read(request, NOWHERE_ELSE);
+    /** Reads also the messages that have expired, as far as the log has them. */
+    public QueueRead readWithExpired(ReadRequest request) {
+        QueueRead read =
+                queues.find(request.topic(), request.queueId())
+                        .map(queue -> read(queue, queue.minOffset(), request))
+                        .orElseGet(ReadResult.NoSuchQueue::new);
+        reportIfLost(request, read);
+        return read;
     }
 
-    /** The same, but it ends before a damaged or lost message of whose queue offset the caller has a copy. */
-    public ReadResult read(ReadRequest request, LongPredicate hasCopy) {
-        return readFrom(ConsumeQueue::firstReadable, request, hasCopy);
-    }
-
-    /** The same with the messages that have expired, as far as the log has them. */
-    public ReadResult readWithExpired(ReadRequest request) {
-        return readFrom(ConsumeQueue::minOffset, request, NOWHERE_ELSE);
-    }
-
-    private ReadResult readFrom(
-            ToLongFunction<ConsumeQueue> first, ReadRequest request, LongPredicate hasCopy) {
-        Optional<ConsumeQueue> found = queues.find(request.topic(), request.queueId());
-        if (found.isEmpty()) {
-            return new ReadResult.NoSuchQueue();
+    /** Counts and logs a damaged record that a reader goes past. */
+    public void reportIfLost(ReadRequest request, QueueRead read) {
+        if (read instanceof QueueRead.Lost lost && lost.physicalOffset() >= 0) {
+            trust.report(request, lost.physicalOffset());
         }
-        ConsumeQueue queue = found.get();
-        long min = first.applyAsLong(queue);
+    }
+
+    /** Hot: allocates the result and one slice per contiguous run; no copy of any record. */
+    QueueRead read(ConsumeQueue queue, long min, ReadRequest request) {
         long max = queue.maxOffset();
         long from = request.queueOffset();
         if (from == max) {
@@ -138,17 +128,15 @@ public final class MessageReader {
         if (from < min || from > max) {
             return new ReadResult.OutOfRange(min, max);
         }
-        SliceCollector slices =
-                new SliceCollector(commitLog, trust, readAhead, request.filter().propertyFilter());
+        SliceCollector slices = collector(request);
         boolean done = false;
         try {
-            long next = collect(queue, request, max, slices, hasCopy);
+            long next = collect(queue, request, max, slices);
             noteEnd(queue, next);
             done = true;
-            return slices.messages() == 0
-                    ? new ReadResult.NoMatchUntil(next, min, max, slices.awaitedOffset())
-                    : new ReadResult.Found(
-                            slices.finish(), next, min, max, slices.messages(), slices.bytes());
+            return next == from && from < queue.minOffset() // deleted meanwhile
+                    ? new ReadResult.OutOfRange(queue.minOffset(), max)
+                    : slices.outcome(from, next, min, max);
         } catch (IOException e) {
             if (from < queue.minOffset()) {
                 return new ReadResult.OutOfRange(queue.minOffset(), max); // deleted meanwhile
@@ -170,25 +158,16 @@ public final class MessageReader {
         }
     }
 
-    /** The same for a light queue. */
-    public ReadResult read(LightQueueView queue, ReadRequest request) {
-        var slices =
-                new SliceCollector(commitLog, trust, readAhead, request.filter().propertyFilter());
-        try {
-            return LightReader.read(queue, request, slices, trust);
-        } catch (InternalError e) { // thrown when a mapped page can't be read
-            throw new UncheckedIOException(
-                    "the log can't be read", new IOException(e.getMessage(), e));
-        }
+    SliceCollector collector(ReadRequest request) {
+        return new SliceCollector(commitLog, trust, readAhead, request.filter().propertyFilter());
+    }
+
+    boolean hasLeftTheLog(long physicalOffset) {
+        return physicalOffset < commitLog.minOffset();
     }
 
     /** Returns the offset of the next read. */
-    private long collect(
-            ConsumeQueue queue,
-            ReadRequest request,
-            long max,
-            SliceCollector slices,
-            LongPredicate hasCopy)
+    private long collect(ConsumeQueue queue, ReadRequest request, long max, SliceCollector slices)
             throws IOException {
         EntryWindow window = windows.get().of(queue);
         EntryBuffer entries = window.entries();
@@ -211,8 +190,14 @@ public final class MessageReader {
                 if (entries.tagsCode(i) == ConsumeQueueEntry.TAGS_IN_RECORD
                         && entries.hasMessage(i)) {
                     long offset = at + i - from;
-                    long next = addPacked(queue, offset, i, window, request, slices, hasCopy);
-                    if (next == offset || (readsProperties && clock.nanoTime() - deadline > 0)) {
+                    long physicalOffset = entries.physicalOffset(i);
+                    long next = addPacked(queue, offset, i, window, request, slices);
+                    if (next == PackedRecords.MISMATCH) {
+                        return slices.endAtLoss(request, offset, offset + 1, physicalOffset);
+                    }
+                    if (next == offset
+                            || slices.isLost()
+                            || (readsProperties && clock.nanoTime() - deadline > 0)) {
                         return Math.min(next, max);
                     }
                     passed = (int) (Math.min(next, max) - at);
@@ -226,8 +211,10 @@ public final class MessageReader {
                         compared = at + i - from;
                         window.forget();
                         passed = i - from; // a repair may have restored the entry
-                    } else if (hasCopy.test(at + i - from)) {
-                        return at + i - from;
+                    } else {
+                        long offset = at + i - from;
+                        long behind = Math.min(max, offset + blanks(entries, i));
+                        return slices.endAtLoss(request, offset, behind, DamageReports.NONE);
                     }
                 } else if (filter.accepts(tags.of(entries, i))) {
                     int length = entries.recordBytes(i);
@@ -236,30 +223,27 @@ public final class MessageReader {
                             || slices.messages() == request.maxMessages()) {
                         return at + i - from;
                     }
-                    boolean isIntact =
-                            slices.add(queue, at + i - from, entries.physicalOffset(i), length);
-                    if (!isIntact && at + i - from >= queue.minOffset()) { // else deleted meanwhile
-                        if (compared == at + i - from) {
-                            if (slices.awaitsRepair(entries.physicalOffset(i))
-                                    || hasCopy.test(compared)) {
-                                return compared;
-                            }
-                            trust.report(queue, compared, entries.physicalOffset(i));
-                        } else {
-                            compared = at + i - from;
-                            badEntries.increment();
-                            if (!queue.compareWithLog(compared)) {
-                                return compared;
-                            }
-                            window.forget();
-                            passed = i - from; // retry with the restored entry
+                    long offset = at + i - from;
+                    long physicalOffset = entries.physicalOffset(i);
+                    if (slices.add(queue, offset, physicalOffset, length)) {
+                        if (readsProperties && clock.nanoTime() - deadline > 0) {
+                            return offset + 1;
                         }
-                    }
-                    if (readsProperties && isIntact && clock.nanoTime() - deadline > 0) {
-                        return at + i - from + 1;
-                    }
-                    if (isIntact) {
-                        i += slices.addRestOfBatch(queue, at + i - from, entries, i, to, request);
+                        i += slices.addRestOfBatch(queue, offset, entries, i, to, request);
+                    } else if (offset < queue.minOffset()) {
+                        return offset; // deleted meanwhile
+                    } else if (compared == offset) {
+                        return slices.awaitsRepair(physicalOffset)
+                                ? offset
+                                : slices.endAtLoss(request, offset, offset + 1, physicalOffset);
+                    } else {
+                        compared = offset;
+                        badEntries.increment();
+                        if (!queue.compareWithLog(offset)) {
+                            return offset;
+                        }
+                        window.forget();
+                        passed = i - from; // retry with the restored entry
                     }
                 }
             }
@@ -271,15 +255,25 @@ public final class MessageReader {
         return at;
     }
 
-    /** Returns the offset behind the messages that were passed; the same if the read has to end. */
+    /** How many entries without a message stand for the same gap in the log. */
+    private static int blanks(EntryBuffer entries, int first) {
+        int end = first + 1;
+        while (end < entries.count()
+                && !entries.hasMessage(end)
+                && entries.physicalOffset(end) == entries.physicalOffset(first)) {
+            end++;
+        }
+        return end - first;
+    }
+
+    /** As {@link PackedRecords#add}, but restores a wrong entry. Returns the same offset if the read has to end. */
     private long addPacked(
             ConsumeQueue queue,
             long offset,
             int index,
             EntryWindow window,
             ReadRequest request,
-            SliceCollector slices,
-            LongPredicate hasCopy)
+            SliceCollector slices)
             throws IOException {
         if (slices.slices() >= MAX_SLICES
                 || slices.messages() >= request.maxMessages()
@@ -295,10 +289,13 @@ public final class MessageReader {
             return next;
         }
         if (offset < queue.minOffset()) {
-            return offset + 1; // deleted meanwhile
+            return offset; // deleted meanwhile
         }
         if (slices.awaitsRepair(physicalOffset)) {
             return offset; // first, since restoring the units would drop that of a damaged record
+        }
+        if (offset > request.queueOffset()) {
+            return offset; // for the same reason: the next read has to name the record
         }
         badEntries.increment();
         window.forget();
@@ -316,13 +313,7 @@ public final class MessageReader {
                             request,
                             slices);
         }
-        if (next == PackedRecords.MISMATCH) {
-            if (hasCopy.test(offset)) {
-                return offset;
-            }
-            trust.report(queue, offset, physicalOffset);
-            return offset + 1;
-        }
+
         return next;
     }
 
@@ -331,11 +322,7 @@ public final class MessageReader {
      * not the log, but may block on the disk. The tags of a packed topic are in the log: beyond 16 MiB
      * of it, all messages count.
      */
-    public TagMatches count(String topic, int queueId, long from, long to, EntryFilter filter) {
-        ConsumeQueue queue = queues.find(topic, queueId).orElse(null);
-        if (queue == null) {
-            return new TagMatches(0, to);
-        }
+    TagMatches count(ConsumeQueue queue, long from, long to, EntryFilter filter) {
         long at = Math.max(from, queue.firstReadable());
         long end = Math.min(to, queue.maxOffset());
         EntryBuffer entries = countedEntries.get();
@@ -372,7 +359,7 @@ public final class MessageReader {
             }
         } catch (IOException e) {
             if (at < queue.minOffset()) { // deleted meanwhile
-                return count(topic, queueId, queue.minOffset(), to, filter);
+                return count(queue, queue.minOffset(), to, filter);
             }
             throw new UncheckedIOException("queue of topic '" + queue.topic() + "'", e);
         }
@@ -408,7 +395,7 @@ public final class MessageReader {
         return mayBeEvicted(commitLog.minOffset());
     }
 
-    private boolean mayBeEvicted(long physicalOffset) {
+    boolean mayBeEvicted(long physicalOffset) {
         return coldRead.mayBeEvicted(physicalOffset, commitLog.writtenOffset());
     }
 
@@ -422,13 +409,12 @@ public final class MessageReader {
      * the end of the queue, the entry tells where that record is. Further back, looking it up might
      * block too, so only a recent read that ended there tells.
      */
-    public boolean mayBeCold(ReadRequest request) {
+    boolean mayBeCold(ConsumeQueue queue, ReadRequest request) {
         if (!hasCold()) {
             return false;
         }
-        ConsumeQueue queue = queues.find(request.topic(), request.queueId()).orElse(null);
         long from = request.queueOffset();
-        long behind = queue == null ? 0 : queue.maxOffset() - from;
+        long behind = queue.maxOffset() - from;
         if (behind <= 0) {
             return false;
         }
@@ -439,12 +425,6 @@ public final class MessageReader {
         }
         long start = readEnds.near(queue, from);
         return start == ReadEnds.UNKNOWN || mayBeEvicted(start);
-    }
-
-    /** The same for a light queue, whose entries are about as old as their records. */
-    public boolean mayBeCold(LightQueueView queue, ReadRequest request) {
-        long from = request.queueOffset();
-        return from < queue.maxOffset() && mayBeEvicted(queue.earliestRecord(from));
     }
 
     /** The entries stay in the window, for the read that follows. */

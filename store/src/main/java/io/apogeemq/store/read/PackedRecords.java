@@ -4,6 +4,7 @@ import io.apogeemq.common.message.PackedBatch;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.store.commitlog.CommitLog;
+import io.apogeemq.store.commitlog.DamageReports;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.MappedFile;
@@ -78,13 +79,16 @@ final class PackedRecords {
             slices.examined(open.get().memoryBytes());
             return unpack(open.get(), queueOffset, request, slices);
         }
-        if (queueOffset == scanner.queueOffset()
-                && request.filter().accepts(scanner.tagHash())
+        if (queueOffset > scanner.queueOffset()) { // a batch that can't be opened is one message
+            return slices.endAtLoss(request, queueOffset, end, DamageReports.NONE);
+        }
+        if (request.filter().accepts(scanner.tagHash())
                 && slices.wants(scanner.propertiesArray(), scanner.propertiesBytes())) {
             if (!slices.hasRoom(length, request)) {
                 return queueOffset;
             }
             slices.take(length, 1);
+            return queueOffset + 1;
         }
         return end;
     }

@@ -39,4 +39,14 @@ public record ReadRequest(
                     "maxMessages '" + maxMessages + "' must be at least 1");
         }
     }
+
+    /** A request for the message at an offset. */
+    public static ReadRequest one(String topic, int queueId, long queueOffset) {
+        return new ReadRequest(topic, queueId, queueOffset, 1, 1, EntryFilter.ALL);
+    }
+
+    /** The same request from another offset on. */
+    public ReadRequest from(long offset) {
+        return new ReadRequest(topic, queueId, offset, maxMessages, maxBytes, filter, takesBatches);
+    }
 }

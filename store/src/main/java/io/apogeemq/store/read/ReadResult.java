@@ -25,7 +25,7 @@ public sealed interface ReadResult {
             long maxOffset,
             int messages,
             int bytes)
-            implements ReadResult, AutoCloseable {
+            implements ReadResult, QueueRead, AutoCloseable {
 
         /** Returns the leases; idempotent. */
         @Override
@@ -37,10 +37,10 @@ public sealed interface ReadResult {
     }
 
     /** The offset asked for is the end of the queue: wait for the next message. */
-    record NothingYet(long minOffset, long maxOffset) implements ReadResult {}
+    record NothingYet(long minOffset, long maxOffset) implements ReadResult, QueueRead {}
 
     /**
-     * No entry matched the filter: continue at {@code nextOffset}.
+     * No message was read: continue at {@code nextOffset}. A {@link QueueRead} tells the reasons apart.
      *
      * @param awaitedOffset of a damaged record at {@code nextOffset} that is being repaired; else negative
      */
@@ -58,8 +58,8 @@ public sealed interface ReadResult {
     }
 
     /** The offset asked for is below minOffset or above maxOffset. */
-    record OutOfRange(long minOffset, long maxOffset) implements ReadResult {}
+    record OutOfRange(long minOffset, long maxOffset) implements ReadResult, QueueRead {}
 
     /** The queue never got a message, or was deleted. */
-    record NoSuchQueue() implements ReadResult {}
+    record NoSuchQueue() implements ReadResult, QueueRead {}
 }

@@ -90,12 +90,6 @@ final class RecordTrust {
                 && (queue == null || queue.mayHold(probe.scanner()));
     }
 
-    void reportUnlessExpired(long physicalOffset) {
-        if (physicalOffset >= commitLog.minOffset()) {
-            report(physicalOffset);
-        }
-    }
-
     /**
      * Reports a record that could not be read; true if it is being repaired, or has just been.
      *
@@ -130,16 +124,12 @@ final class RecordTrust {
     }
 
     /** Counts and logs a damaged record, which consumers don't get. */
-    void report(ConsumeQueue queue, long queueOffset, long physicalOffset) {
+    void report(ReadRequest at, long physicalOffset) {
         commitLog
                 .damage()
                 .passed(
                         new DamageReports.Passed(
-                                queue.topic(), queue.queueId(), queueOffset, physicalOffset));
-        report(physicalOffset);
-    }
-
-    private void report(long physicalOffset) {
+                                at.topic(), at.queueId(), at.queueOffset(), physicalOffset));
         damaged.increment();
         commitLog.damage().sighted(physicalOffset);
         if (loggedRanges.size() < MAX_LOGGED_RANGES

@@ -12,6 +12,7 @@ import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.queue.EntryBuffer;
+import io.apogeemq.store.read.QueueRead.Later;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.Optional;
  */
 final class SliceCollector {
 
-    private static final long ANY_OFFSET = -1;
+    static final long ANY_OFFSET = -1;
 
     /** A few small records of a packed topic may unpack to gigabytes, which a filter then refuses. */
     private static final int MAX_EXAMINED_BYTES = 4 << 20;
@@ -50,6 +51,8 @@ final class SliceCollector {
     private long loadedEnd; // physical offset
     private final long repairsAtStart;
     private long awaitedOffset = DamageReports.NONE;
+    private boolean isLost;
+    private long lostRecord; // physical offset
 
     SliceCollector(
             CommitLog commitLog, RecordTrust trust, ReadAhead readAhead, PropertyFilter filter) {
@@ -72,9 +75,28 @@ final class SliceCollector {
         return bytes;
     }
 
-    /** The record at which this read has stopped because it is being repaired; else negative. */
-    long awaitedOffset() {
-        return awaitedOffset;
+    /** Ends a read that has got from one queue offset to another. */
+    QueueRead outcome(long from, long next, long min, long max) {
+        if (messages > 0) {
+            return new ReadResult.Found(finish(), next, min, max, messages, bytes);
+        }
+        if (next == from) {
+            return awaitedOffset < 0 ? Later.RESTORING : Later.afterRepairOf(awaitedOffset);
+        }
+        return isLost
+                ? new QueueRead.Lost(next, min, max, lostRecord)
+                : new QueueRead.Filtered(next, min, max);
+    }
+
+    boolean isLost() {
+        return isLost;
+    }
+
+    /** Returns where a read ends that meets lost messages: behind them if it began there, else before them. */
+    long endAtLoss(ReadRequest request, long from, long to, long physicalOffset) {
+        isLost = from == request.queueOffset();
+        lostRecord = physicalOffset;
+        return isLost ? to : from;
     }
 
     /** Reports the record of an entry that does not match it; true if this read has to stop there. */
@@ -151,6 +173,8 @@ final class SliceCollector {
     /**
      * Adds the record of a queue entry, unless the filter refuses it; false if the entry does not
      * match the log.
+     *
+     * @param queue null if the record may belong to any
      */
     boolean add(ConsumeQueue queue, long queueOffset, long physicalOffset, int length) {
         if (!reaches(physicalOffset, length)
@@ -162,11 +186,6 @@ final class SliceCollector {
         }
         take(length, 1);
         return true;
-    }
-
-    /** The same for an entry of a light queue, whose record belongs to any topic. */
-    boolean addOfLightQueue(long physicalOffset, int length) {
-        return add(null, ANY_OFFSET, physicalOffset, length);
     }
 
     /** Makes the record the next one of the run; false if the log has no such place. */

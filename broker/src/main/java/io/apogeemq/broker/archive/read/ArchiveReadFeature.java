@@ -8,9 +8,10 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.query.KeyQuery;
-import io.apogeemq.store.read.ArchiveNotReady;
 import io.apogeemq.store.read.ArchivedQueues;
 import io.apogeemq.store.read.BlockReader;
+import io.apogeemq.store.read.QueueRead;
+import io.apogeemq.store.read.QueueRead.Later;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import java.nio.ByteBuffer;
@@ -115,14 +116,14 @@ public final class ArchiveReadFeature implements ArchivedQueues {
     }
 
     @Override
-    public ReadResult read(ReadRequest request, long minOffset, long logBegins, long maxOffset) {
+    public QueueRead read(ReadRequest request, long minOffset, long logBegins, long maxOffset) {
         Chain chain = archive.chain(request.topic()).orElse(null);
         int queueId = request.queueId();
         long from = request.queueOffset();
         if (chain == null || from >= chain.nextOffset(queueId)) {
             // They were never archived. A slave can't tell: its table may be behind.
             return isMaster
-                    ? new ReadResult.NoMatchUntil(logBegins, minOffset, maxOffset)
+                    ? new QueueRead.Lost(logBegins, minOffset, maxOffset)
                     : new ReadResult.OutOfRange(logBegins, maxOffset);
         }
         if (from < chain.firstOffset(queueId)) { // expired meanwhile
@@ -132,18 +133,18 @@ public final class ArchiveReadFeature implements ArchivedQueues {
         var queue = new Run.Queue(chain, queueId);
         Run run = cache.findOrNull(queue, from);
         if (run == null) {
-            throw new ArchiveNotReady(loader.load(chain, queue, from));
+            return Later.after(loader.load(chain, queue, from));
         }
         if (!run.records.isDone() || run.records.isCompletedExceptionally()) {
             run.wasAwaited = true;
-            throw new ArchiveNotReady(run.records);
+            return Later.after(run.records);
         }
         int runsAhead = cache.noteRead(run);
         if (runsAhead > 0) {
             loader.readAhead(chain, run, runsAhead, Math.min(logBegins, chain.nextOffset(queueId)));
         }
         return run.blocks.isEmpty()
-                ? new ReadResult.NoMatchUntil(Math.min(run.end, logBegins), minOffset, maxOffset)
+                ? new QueueRead.Lost(Math.min(run.end, logBegins), minOffset, maxOffset)
                 : read(chain, run, request).result(minOffset, maxOffset);
     }
 

@@ -12,8 +12,9 @@ import io.apogeemq.remoting.protocol.redrive.LetterStates;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
-import io.apogeemq.store.read.ArchiveNotReady;
 import io.apogeemq.store.read.EntryFilter;
+import io.apogeemq.store.read.QueueRead;
+import io.apogeemq.store.read.QueueRead.Later;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import java.nio.ByteBuffer;
@@ -84,46 +85,37 @@ public final class SourceQueues {
         requireTopic(topic);
         LetterStates states = queueId == 0 ? letters.states(topic) : LetterStates.ALL_OPEN;
         int most = Math.min(maxMessages, MAX_MESSAGES);
-        ReadResult result =
-                readIfFetched(
-                        new ReadRequest(
-                                topic, queueId, queueOffset, most, MAX_BYTES, EntryFilter.ALL));
-        boolean isDamaged =
-                result instanceof ReadResult.NoMatchUntil none && none.nextOffset() > queueOffset;
-        if (result instanceof ReadResult.Found found) {
+        // A job asks again when it gets nothing, so no thread has to wait.
+        QueueRead read =
+                store.queues()
+                        .read(
+                                new ReadRequest(
+                                        topic,
+                                        queueId,
+                                        queueOffset,
+                                        most,
+                                        MAX_BYTES,
+                                        EntryFilter.ALL),
+                                true);
+        if (read instanceof ReadResult.Found found) {
             try (found) {
-                if (found.nextOffset() == queueOffset + found.messages()) {
-                    return new SourceBatch(
-                            new ReadForCopyResponseHeader(
-                                    found.minOffset(),
-                                    found.maxOffset(),
-                                    false,
-                                    states.within(queueOffset, found.nextOffset())),
-                            bytesOf(found));
-                }
+                return new SourceBatch(
+                        new ReadForCopyResponseHeader(
+                                found.minOffset(),
+                                found.maxOffset(),
+                                false,
+                                states.within(queueOffset, found.nextOffset())),
+                        bytesOf(found));
             }
-            if (most > 1) { // the store has left out a damaged message: approach it
-                return read(topic, queueId, queueOffset, most / 2);
-            }
-            isDamaged = true;
+        }
+        if (read instanceof Later later) {
+            later.throwIfFailed();
         }
         long min = store.minOffset(topic, queueId);
+        boolean isDamaged = read instanceof QueueRead.Passed && queueOffset >= min;
         return new SourceBatch(
-                new ReadForCopyResponseHeader(
-                        min, store.maxOffset(topic, queueId), isDamaged && queueOffset >= min),
+                new ReadForCopyResponseHeader(min, store.maxOffset(topic, queueId), isDamaged),
                 new byte[0]);
-    }
-
-    /** A job asks again when it gets nothing, so no thread has to wait for the archive. */
-    private ReadResult readIfFetched(ReadRequest request) {
-        try {
-            return store.read(request);
-        } catch (ArchiveNotReady e) {
-            if (e.fetched().isDone()) {
-                ArchiveNotReady.resultOf(e.fetched());
-            }
-            return new ReadResult.NothingYet(request.queueOffset(), request.queueOffset());
-        }
     }
 
     private static byte[] bytesOf(ReadResult.Found found) {

@@ -1,16 +1,17 @@
 package io.apogeemq.broker.lag.inspect;
 
 import io.apogeemq.broker.filter.FilterTable;
-import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection.FilterTrial;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection.Stall;
-import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.QueueCursor;
+import io.apogeemq.store.QueueCursor.Step;
 import io.apogeemq.store.read.EntryFilter;
-import io.apogeemq.store.read.ReadRequest;
-import io.apogeemq.store.read.ReadResult;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -23,12 +24,11 @@ import java.util.stream.IntStream;
 final class FilterProbe {
     private static final int MAX_TAGS = 8;
     private static final int MESSAGES_FOR_TAGS = 32;
-    private static final int BYTES_FOR_TAGS = 256 << 10;
 
-    private final MessageReads store;
+    private final MessageStore store;
     private final FilterTable filters;
 
-    FilterProbe(MessageReads store, FilterTable filters) {
+    FilterProbe(MessageStore store, FilterTable filters) {
         this.store = store;
         this.filters = filters;
     }
@@ -86,20 +86,12 @@ final class FilterProbe {
     }
 
     private boolean hasMatch(String topic, int queueId, long begin, long end, EntryFilter filter) {
-        if (begin >= store.minOffset(topic, queueId)
-                && begin < store.logMinOffset(topic, queueId)) {
-            return true; // a probe does not wait for the archive, so it can't blame the filter
-        }
-        for (long offset = begin; offset < end; ) {
-            ReadResult result = store.read(new ReadRequest(topic, queueId, offset, 1, 1, filter));
-            if (result instanceof ReadResult.Found found) {
-                found.close();
-                return true;
+        QueueCursor cursor = store.queues().cursor(topic, queueId, begin);
+        while (cursor.offset() < end) {
+            Step step = cursor.peek(1, filter, found -> {});
+            if (step != Step.FILTERED && step != Step.LOST) {
+                return step != Step.END; // what can't be read now may be wanted
             }
-            offset =
-                    result instanceof ReadResult.NoMatchUntil none
-                            ? Math.max(offset + 1, none.nextOffset())
-                            : end;
         }
         return false;
     }
@@ -108,22 +100,20 @@ final class FilterProbe {
         SortedSet<String> tags = new TreeSet<>();
         for (int i = 0; i < Math.min(queueIds.length, MAX_TAGS); i++) {
             long begin = newest(topic, queueIds[i], MESSAGES_FOR_TAGS);
-            var read =
-                    new ReadRequest(
-                            topic,
-                            queueIds[i],
-                            begin,
+            store.queues()
+                    .cursor(topic, queueIds[i], begin)
+                    .peek(
                             MESSAGES_FOR_TAGS,
-                            BYTES_FOR_TAGS,
-                            EntryFilter.ALL);
-            if (store.read(read) instanceof ReadResult.Found found) {
-                try (found) {
-                    found.slices().stream()
-                            .flatMap(slice -> RecordDecoder.decodeAll(slice.buffer()).stream())
-                            .forEach(message -> message.tags().ifPresent(tags::add));
-                }
-            }
+                            EntryFilter.ALL,
+                            found ->
+                                    SourceRecord.allOf(found)
+                                            .forEach(
+                                                    it ->
+                                                            tags.add(
+                                                                    it.property(
+                                                                            PropertyKeys.TAGS))));
         }
+        tags.remove("");
         return tags.stream().limit(MAX_TAGS).toList();
     }
 }

@@ -6,14 +6,11 @@ import io.apogeemq.broker.group.ConsumerMember;
 import io.apogeemq.broker.pop.KeyHold;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.redelivery.SourceRecord;
-import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection.HeldKey;
 import io.apogeemq.store.read.EntryFilter;
-import io.apogeemq.store.read.ReadRequest;
-import io.apogeemq.store.read.ReadResult;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -71,21 +68,19 @@ final class HeldKeys {
                 hold.isLookAheadFull());
     }
 
+    /** Empty if the message can't be read now. */
     private String key(Found at) {
-        var request =
-                new ReadRequest(at.topic, at.queueId, at.hold.queueOffset(), 1, 1, EntryFilter.ALL);
-        ReadResult result;
-        try {
-            result = host.store().read(request);
-        } catch (MqException e) {
-            return ""; // it is in the archive, for which an inspection does not wait
-        }
-        if (!(result instanceof ReadResult.Found found)) {
-            return "";
-        }
-        try (found) {
-            String key = SourceRecord.of(found.slices().get(0)).property(PropertyKeys.SHARDING_KEY);
-            return key.substring(0, Math.min(key.length(), MAX_KEY_CHARS));
-        }
+        var key = new StringBuilder();
+        host.store()
+                .queues()
+                .cursor(at.topic, at.queueId, at.hold.queueOffset())
+                .peek(
+                        1,
+                        EntryFilter.ALL,
+                        found ->
+                                key.append(
+                                        SourceRecord.of(found.slices().get(0))
+                                                .property(PropertyKeys.SHARDING_KEY)));
+        return key.substring(0, Math.min(key.length(), MAX_KEY_CHARS));
     }
 }

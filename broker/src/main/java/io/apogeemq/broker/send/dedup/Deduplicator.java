@@ -162,8 +162,8 @@ public final class Deduplicator implements AutoCloseable {
         boolean isComplete = false;
         try {
             isComplete =
-                    new KeyLoader(store, currentRules())
-                            .load(loaded, (long) RECORDS_READ_PER_KEY * maxKeys, () -> isClosed);
+                    new KeyLoader(store, currentRules(), clock, () -> isClosed)
+                            .load(loaded, (long) RECORDS_READ_PER_KEY * maxKeys);
         } catch (UncheckedIOException e) {
             log.error("recent messages can't be read, their repeats will be stored", e);
         }

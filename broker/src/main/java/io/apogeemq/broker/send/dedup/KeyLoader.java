@@ -1,15 +1,16 @@
 package io.apogeemq.broker.send.dedup;
 
 import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.QueueCursor;
 import io.apogeemq.store.commitlog.BatchPlace;
 import io.apogeemq.store.file.MappedSlice;
-import io.apogeemq.store.read.EntryFilter;
-import io.apogeemq.store.read.ReadRequest;
-import io.apogeemq.store.read.ReadResult;
 import io.apogeemq.store.time.Timeline;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -30,12 +31,19 @@ final class KeyLoader {
             List.of(TopicName.SCHEDULE, TopicName.TIMER_WHEEL, TopicName.TRANSACTION_HALF);
     private static final int MIN_CHUNK = 8; // most queues have few recent messages
     private static final int MAX_CHUNK = 256;
-    private static final int BYTES_PER_READ = 1 << 20;
+
+    /** For all repairs, during which sends wait. Then a damaged first copy does not count. */
+    private static final long REPAIR_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final MessageStore store;
     private final Map<String, TopicRule> rules;
     private final long nowMillis;
     private final Timeline times;
+    private final Clock clock;
+    private final BooleanSupplier isStopped;
+
+    private Long waitsSinceNanos; // null until it meets a repair
+    private boolean hasSkipped;
 
     /** A record; its fingerprint is absent if it is nobody's first copy. */
     private record Key(long physicalOffset, long fingerprint, long expiryMillis) {}
@@ -43,7 +51,13 @@ final class KeyLoader {
     /**
      * @param rules by topic
      */
-    KeyLoader(MessageStore store, Map<String, TopicRule> rules) {
+    KeyLoader(
+            MessageStore store,
+            Map<String, TopicRule> rules,
+            Clock clock,
+            BooleanSupplier isStopped) {
+        this.clock = clock;
+        this.isStopped = isStopped;
         this.store = store;
         this.rules = rules;
         this.nowMillis = store.now();
@@ -55,7 +69,7 @@ final class KeyLoader {
      *
      * @param maxRecords bounds the time, if most records are copies or wait for other topics
      */
-    boolean load(RecentKeys keys, long maxRecords, BooleanSupplier isStopped) {
+    boolean load(RecentKeys keys, long maxRecords) {
         PriorityQueue<Tail> newestFirst = openTails();
         for (long records = 0; !newestFirst.isEmpty(); records++) {
             if (records == maxRecords || isStopped.getAsBoolean()) {
@@ -71,7 +85,14 @@ final class KeyLoader {
                 newestFirst.add(tail);
             }
         }
-        return true;
+        return !hasSkipped;
+    }
+
+    private boolean mayWait() {
+        if (waitsSinceNanos == null) {
+            waitsSinceNanos = clock.nanoTime();
+        }
+        return clock.nanoTime() - waitsSinceNanos < REPAIR_NANOS && !isStopped.getAsBoolean();
     }
 
     private PriorityQueue<Tail> openTails() {
@@ -144,38 +165,28 @@ final class KeyLoader {
         }
 
         private void read(long from, long end) {
-            long at = from;
-            while (at < end) {
-                int count = (int) (end - at);
-                ReadResult result =
-                        store.read(
-                                new ReadRequest(
-                                        topic,
-                                        queueId,
-                                        at,
-                                        count,
-                                        BYTES_PER_READ,
-                                        EntryFilter.ALL));
-                if (result instanceof ReadResult.Found found) {
-                    try (found) {
-                        found.slices().forEach(slice -> take(slice, end));
+            for (long at = from; at < end; at++) {
+                QueueCursor cursor = store.queues().cursor(topic, queueId, at);
+                try {
+                    if (cursor.readTo(
+                            end, KeyLoader.this::mayWait, it -> it.slices().forEach(this::take))) {
+                        return;
                     }
-                    at = found.nextOffset();
-                } else if (result instanceof ReadResult.NoMatchUntil damaged) {
-                    at = Math.max(at + 1, damaged.nextOffset());
-                } else {
-                    return; // expired or deleted meanwhile
+                } catch (MqException e) {
+                    // It has no copy that can be read either, which the operator is told.
                 }
+                hasSkipped = true;
+                at = cursor.offset();
             }
         }
 
-        private void take(MappedSlice slice, long end) {
+        private void take(MappedSlice slice) {
             ByteBuffer bytes = slice.buffer();
             for (SourceRecord record : SourceRecord.allOf(slice)) {
                 int position = (int) (record.physicalOffset() - slice.physicalOffset());
                 if (timeOf(record) < sinceMillis) {
                     unreadBelow = 0;
-                } else if (record.queueOffset() < end) { // a read goes on behind damage
+                } else {
                     chunk.addLast(keyOf(record, BatchPlace.wasSent(bytes, position)));
                 }
             }

@@ -3,6 +3,7 @@ package io.apogeemq.broker.send.dedup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.broker.DamagedStore;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.Deduplication;
@@ -13,6 +14,7 @@ import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.Crc31;
 import io.apogeemq.store.append.HostAddress;
 import io.apogeemq.store.dispatch.ArrivalListener;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +26,7 @@ final class DedupStore implements AutoCloseable {
             TopicConfig.named("T").withAttributes(Map.of(Deduplication.WINDOW, "1h"));
     static final HostAddress HOST = HostAddress.of(new byte[] {127, 0, 0, 1}, 1);
 
-    final MessageStore store;
+    MessageStore store;
     private final StoreConfig config;
 
     DedupStore(Path directory, String... settings) {
@@ -41,6 +43,13 @@ final class DedupStore implements AutoCloseable {
                         store, () -> List.of(TOPIC), any -> true, maxKeys, unused, Clock.SYSTEM);
         loaded.load();
         return loaded;
+    }
+
+    void reopenWithRepairableDamage(int queueId, long queueOffset) throws IOException {
+        awaitDispatched();
+        long physicalOffset = store.physicalOffset("T", queueId, queueOffset);
+        store.close();
+        store = DamagedStore.open(config, physicalOffset, true);
     }
 
     void awaitDispatched() {

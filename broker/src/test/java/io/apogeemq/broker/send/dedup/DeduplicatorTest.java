@@ -100,6 +100,20 @@ class DeduplicatorTest {
     }
 
     @Test
+    void loadingWaitsForAFirstCopyThatIsBeingRepaired() throws IOException {
+        for (int i = 0; i < 15; i++) {
+            assertTrue(isStored(i));
+        }
+        log.reopenWithRepairableDamage(1, 1);
+
+        deduplicator = log.load(MAX_KEYS);
+
+        for (int i = 0; i < 15; i++) {
+            assertFalse(isStored(i), "message " + i);
+        }
+    }
+
+    @Test
     void aRepeatIsRefusedUntilTheReplicasHaveConfirmedTheLogOfANewMaster() {
         assertTrue(isStored(1));
         log.store.publish();
