@@ -1,9 +1,11 @@
+@import io.apogeemq.common.topic.AttributeSchema
 @import io.apogeemq.common.topic.Quota
 @import io.apogeemq.console.change.Shown
 @import io.apogeemq.console.frame.Ui
 @import java.util.List
 @import java.util.Map
 @param Ui ui
+@param AttributeSchema schema
 @param List<Map<String, String>> present = java.util.List.of()
 @param String hint
 <%-- The quota and the attributes of a topic or group, from each of its brokers. --%>
@@ -20,3 +22,9 @@
   <textarea name="attributes" rows="2" spellcheck="false" data-edit>${Shown.lines(present)}</textarea>
   <small>${hint}</small>
 </label>
+<details>
+  <summary>${ui.t("change.attribute.known")}</summary>
+  @for(var attribute : schema.all())
+    <p lang="en"><code>${attribute.name()}</code>: ${attribute.values().expected()}. ${attribute.meaning()}</p>
+  @endfor
+</details>

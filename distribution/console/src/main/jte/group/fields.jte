@@ -1,3 +1,4 @@
+@import io.apogeemq.common.group.GroupAttributes
 @import io.apogeemq.common.group.SubscriptionGroupConfig
 @import io.apogeemq.console.change.Shown
 @import io.apogeemq.console.frame.Ui
@@ -12,4 +13,4 @@
   @template.change.flag(ui = ui, name = "consumeMessageOrderly", label = ui.t("group.consumeMessageOrderly"), value = shown.value(SubscriptionGroupConfig::consumeMessageOrderly))
   @template.change.flag(ui = ui, name = "consumeBroadcastEnable", label = ui.t("group.consumeBroadcastEnable"), value = shown.value(SubscriptionGroupConfig::consumeBroadcastEnable))
 </div>
-@template.change.attributes(ui = ui, present = present.stream().map(SubscriptionGroupConfig::attributes).toList(), hint = ui.t("group.attributes.hint"))
+@template.change.attributes(ui = ui, schema = GroupAttributes.SCHEMA, present = present.stream().map(SubscriptionGroupConfig::attributes).toList(), hint = ui.t("group.attributes.hint"))

@@ -1,3 +1,4 @@
+@import io.apogeemq.common.topic.TopicAttributes
 @import io.apogeemq.console.change.Shown
 @import io.apogeemq.console.frame.Link
 @import io.apogeemq.console.frame.Ui
@@ -16,7 +17,7 @@
     @template.change.flag(ui = ui, name = "readable", label = ui.t("topic.readable"), value = shown.value(it -> it.perm().contains("R")))
   </div>
   <p class="muted">${ui.t("topic.edit.queues")}</p>
-  @template.change.attributes(ui = ui, present = attributes, hint = ui.t("topic.attributes.hint"))
+  @template.change.attributes(ui = ui, schema = TopicAttributes.SCHEMA, present = attributes, hint = ui.t("topic.attributes.hint"))
   <label><input type="checkbox" name="hideQueues" value="true"> ${ui.t("topic.edit.hideQueues")}</label>
   <label><input type="checkbox" name="dropUnconsumed" value="true"> ${ui.t("topic.edit.dropUnconsumed")}</label>
   @template.change.partial(ui = ui, problems = view.problems())

@@ -1,7 +1,8 @@
+@import io.apogeemq.common.topic.TopicAttributes
+@import io.apogeemq.common.topic.TopicType
 @import io.apogeemq.console.frame.Link
 @import io.apogeemq.console.frame.Ui
 @import io.apogeemq.console.topic.Topic
-@import io.apogeemq.console.topic.TopicChanges
 @import io.apogeemq.console.topic.TopicListPage
 @import java.util.Locale
 @param Ui ui
@@ -84,13 +85,13 @@
       <label class="field"><span>${ui.t("topic.messageType")}</span>
         <select name="messageType">
           <option value="">${ui.t("topic.messageType.any")}</option>
-          @for(TopicChanges.MessageType type : TopicChanges.MessageType.values())
+          @for(TopicType type : TopicType.values())
             <option>${type.name()}</option>
           @endfor
         </select>
       </label>
     </div>
-    @template.change.attributes(ui = ui, hint = ui.t("topic.attributes.hint"))
+    @template.change.attributes(ui = ui, schema = TopicAttributes.SCHEMA, hint = ui.t("topic.attributes.hint"))
     @template.change.cluster(ui = ui, clusters = view.clusters())
   `)
 `)

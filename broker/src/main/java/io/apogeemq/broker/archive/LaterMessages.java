@@ -59,7 +59,7 @@ final class LaterMessages {
         return core.topics()
                 .configs()
                 .find(original.topicName())
-                .filter(it -> archive.chains.isRestored() && it.isPacked() == original.isPacked())
+                .filter(it -> archive.chains.isRestored() && it.layout() == original.layout())
                 .filter(
                         it ->
                                 archive.chains

@@ -45,7 +45,7 @@ public final class Deliveries {
         Clock clock = host.clock();
         copier =
                 new MessageCopier(
-                        store, host.identity().storeHost(), topics::queuesInUse, topics::isPacked);
+                        store, host.identity().storeHost(), topics::queuesInUse, topics::layout);
         thread = new TimerThread(clock, host.machine(), store.failingTasks());
         progress =
                 new DeliveryProgress(

@@ -4,11 +4,9 @@ import static io.apogeemq.common.access.Action.CREATE;
 
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.Holdings;
+import io.apogeemq.common.group.GroupAttributes;
 import io.apogeemq.common.group.GroupName;
-import io.apogeemq.common.group.KeyOrder;
-import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
-import io.apogeemq.common.message.Priority;
 import io.apogeemq.common.topic.Quota;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -177,6 +175,10 @@ final class GroupAdmin {
         confirmations.requireReplicas();
         updated.forEach(group -> groups.charges().saving(group, reply));
         groups.putAll(updated);
+        for (SubscriptionGroupConfig group : wanted) {
+            GroupAttributes.warnings(group.attributes())
+                    .forEach(it -> log.warn("{} group={}", it, group.groupName()));
+        }
         updated.forEach(group -> log.info("group settings changed settings={}", group));
     }
 
@@ -201,23 +203,14 @@ final class GroupAdmin {
 
     private static void requireValid(String signedKey, String value) {
         String key = signedKey.startsWith("+") ? signedKey.substring(1) : signedKey;
-        Optional<String> problem = problem(key, value);
+        // A mistyped quota would leave the group without its limit.
+        Optional<String> problem =
+                key.startsWith("quota.")
+                        ? GroupAttributes.SCHEMA.problem(key, value)
+                        : GroupAttributes.SCHEMA.valueProblem(key, value);
         if (problem.isPresent()) {
             throw RequestRefused.invalid("group attribute '" + key + "' " + problem.get());
         }
-    }
-
-    private static Optional<String> problem(String key, String value) {
-        if (Quota.ATTRIBUTES.contains(key)) {
-            return Quota.problem(key, value);
-        } else if (key.startsWith("quota.")) {
-            return Optional.of("is not known; known are " + String.join(", ", Quota.ATTRIBUTES));
-        } else if (key.equals(KeyOrder.ATTRIBUTE) && !value.equals(KeyOrder.VALUE)) {
-            return Optional.of("can only be 'key'; remove it with '-order'");
-        } else if (key.equals(Priority.FACTOR) && Priority.factor(value).isEmpty()) {
-            return Optional.of("is '" + value + "', expected a percentage from 0 to 100");
-        }
-        return LiteAttributes.problem(key, value);
     }
 
     /** Handles GET_SUBSCRIPTIONGROUP_CONFIG (352). */

@@ -2,9 +2,9 @@ package io.apogeemq.broker.redelivery;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
-import io.apogeemq.common.message.PackedBatch;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.SysFlag;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageAppends;
 import io.apogeemq.store.append.AppendReceipt;
@@ -13,7 +13,7 @@ import io.apogeemq.store.append.HostAddress;
 import io.apogeemq.store.append.RefusalReason;
 import io.apogeemq.store.append.SourceOffset;
 import java.time.Duration;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,23 +33,22 @@ public final class MessageCopier {
     private final MessageAppends store;
     private final HostAddress storeHost;
     private final ToIntFunction<String> queuesInUse;
-    private final Predicate<String> isPacked;
+    private final Function<String, QueueLayout> layouts;
     private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
 
     /**
      * @param storeHost this broker, as clients know it
      * @param queuesInUse number of queues of a topic that are read and written; 0 if it is missing
-     * @param isPacked whether a topic has {@code queue.type=BatchCQ}
      */
     public MessageCopier(
             MessageAppends store,
             HostAddress storeHost,
             ToIntFunction<String> queuesInUse,
-            Predicate<String> isPacked) {
+            Function<String, QueueLayout> layouts) {
         this.store = store;
         this.storeHost = storeHost;
         this.queuesInUse = queuesInUse;
-        this.isPacked = isPacked;
+        this.layouts = layouts;
     }
 
     /**
@@ -139,8 +138,7 @@ public final class MessageCopier {
 
     /** A copy is a single message, also that of a batch which could not be unpacked. */
     private int sysFlag(Copy copy) {
-        int own = copy.sysFlag() & ~(PackedBatch.FLAGS | SysFlag.IN_PACKED_TOPIC);
-        return isPacked.test(copy.topic()) ? own | SysFlag.IN_PACKED_TOPIC : own;
+        return SysFlag.ofSingleMessage(copy.sysFlag(), layouts.apply(copy.topic()));
     }
 
     private void warnOfMissingTopic(String topic) {

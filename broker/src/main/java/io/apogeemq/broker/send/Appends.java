@@ -4,7 +4,6 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.metrics.counters.MessageType;
 import io.apogeemq.broker.topic.TopicConfigs;
-import io.apogeemq.common.message.Priority;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -36,9 +35,7 @@ final class Appends {
     }
 
     void append(Send send) {
-        if (send.packedMessages > 0) {
-            appendPacked(send);
-        } else if (send.batch == null) {
+        if (send.batch == null) {
             if (send.firstCopy == null) {
                 appendOne(send);
             }
@@ -49,22 +46,10 @@ final class Appends {
         }
     }
 
-    private void appendPacked(Send send) {
-        AppendReceipt receipt = send.receipt;
-        store.stagePacked(send.message, send.packedMessages, receipt);
-        if (!receipt.isStored()) {
-            throw refused(receipt.reason(), receipt.detail());
-        }
-        if (send.thread != Send.On.IO) {
-            store.publish();
-        }
-        stats.sentPacked(send.topic.topicName(), send.packedMessages, receipt.recordBytes());
-    }
-
     private void appendOne(Send send) {
         AppendReceipt receipt = send.receipt;
-        if (send.lightQueues != null) {
-            store.lightQueues().stage(send.message, send.lightQueues, receipt);
+        if (send.staging != null) {
+            send.staging.run();
             if (send.thread != Send.On.IO) {
                 store.publish();
             }
@@ -73,9 +58,7 @@ final class Appends {
         } else {
             store.append(send.message, receipt);
         }
-        if (!receipt.isStored()) {
-            throw refused(receipt.reason(), receipt.detail());
-        }
+        requireStored(receipt);
         boolean isHalf = send.waits == Send.Waits.FOR_COMMIT;
         if (isHalf) {
             transactions.add(receipt.queueOffset(), send.reply.account());
@@ -93,11 +76,8 @@ final class Appends {
     }
 
     private void count(String topic, boolean isDelayed, PropertyRewrite properties, int bytes) {
-        MessageType undelayed = properties.hasShardingKey() ? MessageType.FIFO : MessageType.NORMAL;
-        if (properties.priority() != Priority.NONE) {
-            undelayed = MessageType.PRIORITY;
-        }
-        stats.sent(topic, isDelayed ? MessageType.DELAY : undelayed, bytes);
+
+        stats.sent(topic, isDelayed ? MessageType.DELAY : properties.type(), bytes);
         if (TopicName.isDeadLetter(topic)) { // from a consumer, which may name any origin
             String origin = properties.originTopic();
             String group = topic.substring(TopicName.DEAD_LETTER_PREFIX.length());
@@ -116,6 +96,12 @@ final class Appends {
         send.appended = (BatchOutcome.Appended) outcome;
         send.claim.stored(send.appended);
         stats.sent(batch.topic(), send.appended.physicalOffsets(), send.appended.endOffset());
+    }
+
+    static void requireStored(AppendReceipt receipt) {
+        if (!receipt.isStored()) {
+            throw refused(receipt.reason(), receipt.detail());
+        }
     }
 
     private static RequestRefused refused(RefusalReason reason, String detail) {

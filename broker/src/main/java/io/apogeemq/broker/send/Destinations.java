@@ -4,8 +4,8 @@ import io.apogeemq.broker.config.TransactionKeys;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.redelivery.PopRetries;
 import io.apogeemq.common.budget.Account;
-import io.apogeemq.common.message.Priority;
 import io.apogeemq.common.message.SysFlag;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -13,9 +13,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.BatchAppendRequest;
-import io.apogeemq.store.append.Crc31;
 import io.apogeemq.store.append.HostAddress;
-import java.nio.ByteBuffer;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
@@ -59,40 +57,16 @@ final class Destinations {
 
     void choose(Send send) {
         int named = send.header.queueId();
-        send.queueId =
+        int usual =
                 named >= 0
                         ? named
                         : ThreadLocalRandom.current().nextInt(send.topic.writeQueueNums());
-        if (send.properties.priority() != Priority.NONE) {
-            rank(send);
-        }
+        send.queueId = send.properties.queueIn(send.topic, usual, send.header.producerGroup());
         if (!send.isBatch()) {
             send.message = single(send);
-        } else if (PackedSend.isPacked(send)) {
-            send.packedMessages =
-                    PackedSend.count(
-                            send, send.request.body().nioBuffer(), config.get().maxMessageBytes());
-            send.dueMillis = Send.NOW;
-            send.message = message(send, send.topic.topicName(), send.queueId, Send.Waits.NOT);
+
         } else {
             send.batch = batch(send);
-        }
-    }
-
-    /** As in RocketMQ, order, a delay and a transaction win. A message that has failed keeps its priority for a redrive. */
-    private static void rank(Send send) {
-        PropertyRewrite properties = send.properties;
-        String topic = send.topic.topicName();
-        if (TopicName.isRetry(topic) || TopicName.isDeadLetter(topic)) {
-            return;
-        }
-        if (properties.hasShardingKey()
-                || properties.delayLevel() > 0
-                || properties.dueMillis() != Send.NOW
-                || properties.opensTransaction(send.header.producerGroup())) {
-            properties.dropPriority();
-        } else {
-            send.queueId = Priority.queue(properties.priority(), send.topic.writeQueueNums());
         }
     }
 
@@ -129,26 +103,14 @@ final class Destinations {
 
     private AppendRequest message(Send send, String storedIn, int queueId, Send.Waits waits) {
         send.waits = waits;
-        SendMessageRequestHeader header = send.header;
-        ByteBuffer body = send.request.body().nioBuffer();
-        boolean isTransactional = send.properties.isTransactional() && send.packedMessages == 0;
-        int sysFlag = MessageChecks.sysFlag(send.topic, header.sysFlag(), isTransactional);
-        boolean isSingleInItsTopic = waits == Send.Waits.NOT && send.packedMessages == 0;
-        return new AppendRequest(
-                storedIn,
-                queueId,
-                header.flag(),
-                isSingleInItsTopic ? sysFlag : sysFlag & ~SysFlag.IN_PACKED_TOPIC,
-                header.bornTimestamp(),
-                send.bornHost(),
-                storeHost,
-                header.reconsumeTimes(),
-                0,
-                body,
-                Crc31.of(body),
-                send.properties.bytes(),
-                0,
-                send.properties.length());
+        int sysFlag =
+                MessageChecks.sysFlag(
+                        send.topic, send.header.sysFlag(), send.properties.isTransactional());
+        if (waits != Send.Waits.NOT) {
+            sysFlag = SysFlag.ofSingleMessage(sysFlag, QueueLayout.PLAIN);
+        }
+        return send.asRecord(
+                storedIn, queueId, sysFlag, storeHost, send.request.body().nioBuffer());
     }
 
     private BatchAppendRequest batch(Send send) {

@@ -71,36 +71,8 @@ final class IllegalMessage {
                 "a batch cannot be sent to the retry topic '" + topic + "': send single messages");
     }
 
-    static RequestRefused badLightQueue(String problem) {
-        return illegal(problem);
-    }
-
-    static RequestRefused lightQueuesInBatch() {
-        return illegal(
-                "a message for a light queue or lite topic can't be in a batch: send it alone");
-    }
-
-    static RequestRefused waitsForLightQueues() {
-        return illegal(
-                "a message for a light queue or lite topic can't be delayed or transactional: send it when it is due");
-    }
-
-    static RequestRefused sentToLightQueue(String name) {
-        return illegal(
-                "'"
-                        + name
-                        + "' is a light queue: send to its parent topic, and name it in INNER_MULTI_DISPATCH");
-    }
-
     static RequestRefused badBatch(String problem) {
         return illegal(problem);
-    }
-
-    static RequestRefused packedToOrdinaryTopic(String topic) {
-        return illegal(
-                "the batch is compressed as a whole, but topic '"
-                        + topic
-                        + "' does not have queue.type=BatchCQ: send it uncompressed");
     }
 
     static RequestRefused delayedPopRetry(String topic) {
@@ -110,7 +82,7 @@ final class IllegalMessage {
                         + "': send it without a delay, or change the invisible time of the popped one");
     }
 
-    private static RequestRefused illegal(String reason) {
+    static RequestRefused illegal(String reason) {
         return new RequestRefused(ResponseCode.MESSAGE_ILLEGAL, reason);
     }
 

@@ -6,6 +6,7 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.store.LightQueueStore;
 import io.apogeemq.store.append.LightTargets;
 import io.apogeemq.store.commitlog.LightQueues;
@@ -44,7 +45,9 @@ final class LightSends {
     void choose(Send send) {
         String topic = send.topic.topicName();
         if (LightQueueName.isLight(topic) && queues.find(topic).isPresent()) {
-            throw IllegalMessage.sentToLightQueue(topic);
+            refuse(
+                    "'%s' is a light queue: send to its parent topic, and name it in INNER_MULTI_DISPATCH"
+                            .formatted(topic));
         }
         // Retries and dead letters bring the properties of their originals along.
         if (!send.properties.namesLightQueues() || !LightQueues.mayHaveThem(topic)) {
@@ -52,15 +55,23 @@ final class LightSends {
         }
         // These are the properties of the request. BatchRewrite or PackedSend checks each message.
         if (send.isBatch()) {
-            throw IllegalMessage.lightQueuesInBatch();
+            throw inBatch();
         }
         if (send.waits != Send.Waits.NOT) {
-            throw IllegalMessage.waitsForLightQueues();
+            refuse(
+                    "a message for a light queue or lite topic can't be delayed or transactional: send it when it is due");
         }
         List<String> names = names(topic, send.properties);
         Rights rights = send.reply.rights();
-        send.lightQueues =
+        var targets =
                 new LightTargets(names, otherParents(topic, names, rights), limit(topic, rights));
+        send.staging = () -> queues.stage(send.message, targets, send.receipt);
+        send.scope = names.size() == 1 ? names.get(0) : String.join(",", names);
+    }
+
+    static RequestRefused inBatch() {
+        return IllegalMessage.illegal(
+                "a message for a light queue or lite topic can't be in a batch: send it alone");
     }
 
     /** A user's topic gets three quarters of what the other topics leave, so that it can't use up all. */
@@ -117,6 +128,6 @@ final class LightSends {
     }
 
     private static void refuse(String problem) {
-        throw IllegalMessage.badLightQueue(problem);
+        throw IllegalMessage.illegal(problem);
     }
 }

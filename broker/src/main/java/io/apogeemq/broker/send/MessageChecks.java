@@ -284,7 +284,7 @@ final class MessageChecks {
         if (isHeldBack && !isTransactional) {
             throw IllegalMessage.transactionWithoutProperty();
         }
-        int kept = (sent & PRODUCER_BITS) | (topic.isPacked() ? SysFlag.IN_PACKED_TOPIC : 0);
+        int kept = SysFlag.ofSingleMessage(sent & PRODUCER_BITS, topic.layout());
         return topic.topicFilterType() == TopicFilterType.MULTI_TAG
                 ? kept | SysFlag.MULTI_TAGS
                 : kept;

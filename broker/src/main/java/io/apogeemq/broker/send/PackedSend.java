@@ -1,12 +1,23 @@
 package io.apogeemq.broker.send;
 
+import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.flow.SendRequests;
+import io.apogeemq.broker.metrics.counters.BrokerStats;
+import io.apogeemq.broker.send.dedup.FirstCopy;
 import io.apogeemq.common.message.BatchDecoder;
+import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.PackedBatch;
 import io.apogeemq.common.message.RecordFormatException;
 import io.apogeemq.common.message.SysFlag;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.append.AppendRequest;
+import io.apogeemq.store.append.BatchAppendRequest;
 import io.apogeemq.store.commitlog.LightQueues;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.Supplier;
 
 /**
  * A batch for a packed topic, which is stored as it came. Its messages are only counted: that proves it
@@ -16,22 +27,83 @@ import java.nio.ByteBuffer;
  */
 final class PackedSend {
 
-    private PackedSend() {}
+    private final MessageStore store;
+    private final BrokerStats stats;
+    private final Supplier<SendConfig> config;
+    private final Repeats repeats;
+    private final Receipts receipts;
+
+    PackedSend(Core core, Supplier<SendConfig> config, Repeats repeats, Receipts receipts) {
+        this.store = core.host().store();
+        this.stats = core.stats().counters();
+        this.config = config;
+        this.repeats = repeats;
+        this.receipts = receipts;
+    }
 
     /** Whether a batch is stored as one record. One whose bodies are compressed one by one can't be. */
-    static boolean isPacked(Send send) {
+    static boolean takes(Send send) {
+        if (send.batch == null) {
+            return false;
+        }
         int sysFlag = send.header.sysFlag();
         if (SysFlag.isCompressed(sysFlag)
                 && SysFlag.isInnerBatch(sysFlag)
                 && !send.topic.isPacked()) {
-            throw IllegalMessage.packedToOrdinaryTopic(send.topic.topicName());
+            throw IllegalMessage.illegal(
+                    "the batch is compressed as a whole, but topic '%s' does not have queue.type=BatchCQ: send it uncompressed"
+                            .formatted(send.topic.topicName()));
         }
         return send.topic.isPacked()
                 && (!SysFlag.isCompressed(sysFlag) || SysFlag.isInnerBatch(sysFlag));
     }
 
+    /** The last three steps of its send. */
+    void store(Send send, RequestProcessor onDedupThread) {
+        int messages = count(send, send.batch.encoded(), config.get().maxMessageBytes());
+        if (!repeats.sortOutWhole(send, onDedupThread)) {
+            return;
+        }
+        FirstCopy first = send.firstCopy;
+        if (first == null) {
+            AppendReceipt stored = append(send, messages);
+            receipts.ofBatch(
+                    send,
+                    offsets(send, stored.physicalOffset(), messages),
+                    stored.queueOffset(),
+                    stored.endOffset());
+        } else {
+            send.queueId = first.queueId();
+            long[] offsets =
+                    offsets(send, MessageId.parse(first.offsetId()).physicalOffset(), messages);
+            receipts.ofBatch(send, offsets, first.queueOffset(), first.endOffset());
+        }
+    }
+
+    private AppendReceipt append(Send send, int messages) {
+        BatchAppendRequest batch = send.batch;
+        int sysFlag = batch.sysFlag() & ~SysFlag.IN_PACKED_TOPIC;
+        AppendRequest record =
+                send.asRecord(
+                        batch.topic(), send.queueId, sysFlag, batch.storeHost(), batch.encoded());
+        store.stagePacked(record, messages, send.receipt);
+        Appends.requireStored(send.receipt);
+        if (send.thread != Send.On.IO) {
+            store.publish();
+        }
+        stats.sentPacked(batch.topic(), messages, send.receipt.recordBytes());
+        return send.receipt;
+    }
+
+    /** A producer that knows packed batches derives the other ids from the first. */
+    private static long[] offsets(Send send, long first, int messages) {
+        long[] offsets = new long[SysFlag.isInnerBatch(send.header.sysFlag()) ? 1 : messages];
+        Arrays.setAll(offsets, index -> first + index);
+        return offsets;
+    }
+
     /** Hot: reads three lengths of each message, and passes over its properties. */
-    static int count(Send send, ByteBuffer body, int maxPlainBytes) {
+    private static int count(Send send, ByteBuffer body, int maxPlainBytes) {
         int messages;
         try {
             int limit = Math.min(maxPlainBytes, PackedBatch.maxPlainBytes(body.remaining()));
@@ -57,7 +129,7 @@ final class PackedSend {
         for (var batch = new BatchDecoder(plain); batch.next(); messages++) {
             if (LightQueues.areNamedIn(
                     plain, batch.propertiesPosition(), batch.propertiesLength())) {
-                throw IllegalMessage.lightQueuesInBatch();
+                throw LightSends.inBatch();
             }
         }
         return PackedBatch.requirePossible(messages);

@@ -1,11 +1,7 @@
 package io.apogeemq.broker.send;
 
-import io.apogeemq.common.message.BatchProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import java.nio.charset.StandardCharsets;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
 
 /**
  * Determines by name how the broker treats a property, using a small hash table over the bytes of
@@ -48,28 +44,6 @@ final class PropertyNames {
 
     private static final int SLOTS = 256;
 
-    private static final Map<Treatment, List<String>> NAMES =
-            new EnumMap<>(
-                    Map.of(
-                            Treatment.DROP,
-                            BatchProperties.NOT_FROM_PRODUCERS,
-                            Treatment.UNIQUE_KEY,
-                            List.of(PropertyKeys.UNIQUE_KEY),
-                            Treatment.WAIT,
-                            List.of(PropertyKeys.WAIT),
-                            Treatment.DELAY_LEVEL,
-                            List.of(PropertyKeys.DELAY),
-                            Treatment.DELAY_SECONDS,
-                            List.of(PropertyKeys.TIMER_DELAY_SEC),
-                            Treatment.DELAY_MILLIS,
-                            List.of(PropertyKeys.TIMER_DELAY_MS),
-                            Treatment.DELIVER_AT,
-                            List.of(PropertyKeys.TIMER_DELIVER_MS),
-                            Treatment.SHARDING_KEY,
-                            List.of(PropertyKeys.SHARDING_KEY),
-                            Treatment.TRANSACTION,
-                            List.of(PropertyKeys.TRANSACTION_PREPARED)));
-
     private static final byte[] TRANSIENT_PREFIX =
             PropertyKeys.TRANSIENT_PREFIX.getBytes(StandardCharsets.US_ASCII);
 
@@ -80,7 +54,15 @@ final class PropertyNames {
     PropertyNames() {
         add(PropertyKeys.INNER_MULTI_DISPATCH, Treatment.LIGHT_QUEUES); // the first one counts
         add(PropertyKeys.LITE_TOPIC, Treatment.LITE_TOPIC);
-        NAMES.forEach((treatment, list) -> list.forEach(name -> add(name, treatment)));
+        PropertyKeys.Trait.STRIPPED.names().forEach(name -> add(name, Treatment.DROP));
+        add(PropertyKeys.UNIQUE_KEY, Treatment.UNIQUE_KEY);
+        add(PropertyKeys.WAIT, Treatment.WAIT);
+        add(PropertyKeys.DELAY, Treatment.DELAY_LEVEL);
+        add(PropertyKeys.TIMER_DELAY_SEC, Treatment.DELAY_SECONDS);
+        add(PropertyKeys.TIMER_DELAY_MS, Treatment.DELAY_MILLIS);
+        add(PropertyKeys.TIMER_DELIVER_MS, Treatment.DELIVER_AT);
+        add(PropertyKeys.SHARDING_KEY, Treatment.SHARDING_KEY);
+        add(PropertyKeys.TRANSACTION_PREPARED, Treatment.TRANSACTION);
         add(PropertyKeys.REPLY_TO_CLIENT, Treatment.REQUESTER);
         add(PropertyKeys.PRIORITY, Treatment.PRIORITY);
         mayBeForbidden[TRANSIENT_PREFIX[0]] = true;

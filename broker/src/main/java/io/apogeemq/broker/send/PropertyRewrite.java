@@ -1,5 +1,6 @@
 package io.apogeemq.broker.send;
 
+import io.apogeemq.broker.metrics.counters.MessageType;
 import io.apogeemq.broker.redelivery.PropertyRoom;
 import io.apogeemq.broker.send.PropertyNames.Treatment;
 import io.apogeemq.common.message.MessageProperties;
@@ -7,6 +8,8 @@ import io.apogeemq.common.message.Priority;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.UniqueKeys;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -362,18 +365,32 @@ final class PropertyRewrite {
         return PropertyScanner.find(out, 0, length, name) != PropertyScanner.NOT_FOUND;
     }
 
-    boolean hasShardingKey() {
-        return hasShardingKey;
+    /** What the message counts as, unless it waits. */
+    MessageType type() {
+        if (priority != Priority.NONE) {
+            return MessageType.PRIORITY;
+        }
+        return hasShardingKey ? MessageType.FIFO : MessageType.NORMAL;
     }
 
-    /** The priority that the producer asks for, or {@link Priority#NONE}. */
-    int priority() {
-        return priority;
-    }
-
-    void dropPriority() {
-        priority = Priority.NONE;
-        keep(without(PRIORITY));
+    /**
+     * The queue of its priority, or else the usual one. As in RocketMQ, order, a delay and a transaction
+     * win, and remove the priority. A message that has failed keeps it for a redrive.
+     */
+    int queueIn(TopicConfig topic, int usual, String producerGroup) {
+        String name = topic.topicName();
+        if (priority == Priority.NONE || TopicName.isRetry(name) || TopicName.isDeadLetter(name)) {
+            return usual;
+        }
+        if (hasShardingKey
+                || delayLevel > 0
+                || dueMillis() != 0
+                || opensTransaction(producerGroup)) {
+            priority = Priority.NONE;
+            keep(without(PRIORITY));
+            return usual;
+        }
+        return Priority.queue(priority, topic.writeQueueNums());
     }
 
     /** The topic in which a returned message has failed, or an empty text. */

@@ -4,7 +4,6 @@ import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.send.dedup.FirstCopy;
 import io.apogeemq.broker.send.dedup.SortedBatch;
-import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.DedupFields;
@@ -16,7 +15,6 @@ import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.BatchOutcome;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
 
@@ -42,14 +40,13 @@ final class Receipts {
     }
 
     void acknowledge(Send send) {
-        if (send.packedMessages > 0) {
-            ofPackedBatch(send, send.receipt);
-        } else if (send.firstCopy != null) {
+        if (send.firstCopy != null) {
             ofRepeat(send, send.firstCopy);
         } else if (send.sorted != null) {
             ofSortedBatch(send);
         } else if (send.batch != null) {
-            ofNewBatch(send, send.appended);
+            BatchOutcome.Appended stored = send.appended;
+            ofBatch(send, stored.physicalOffsets(), stored.firstQueueOffset(), stored.endOffset());
         } else {
             ofNewMessage(send, send.receipt);
         }
@@ -71,38 +68,20 @@ final class Receipts {
                         allNew(send)));
     }
 
-    private void ofNewBatch(Send send, BatchOutcome.Appended stored) {
+    /** Of messages that follow each other in their queue. */
+    void ofBatch(Send send, long[] physicalOffsets, long firstQueueOffset, long endOffset) {
         answer(
                 send,
-                stored.endOffset(),
+                endOffset,
                 new StoredHeader(
-                        ids.of(stored.physicalOffsets()),
+                        ids.of(physicalOffsets),
                         send.queueId,
-                        stored.firstQueueOffset(),
+                        firstQueueOffset,
                         send.properties.sentUniqueKey(),
                         regionId,
                         traceOn,
                         "",
                         allNew(send)));
-    }
-
-    /** A producer that knows packed batches derives the other ids from the first. */
-    private void ofPackedBatch(Send send, AppendReceipt stored) {
-        long[] offsets =
-                new long[SysFlag.isInnerBatch(send.header.sysFlag()) ? 1 : send.packedMessages];
-        Arrays.setAll(offsets, index -> stored.physicalOffset() + index);
-        answer(
-                send,
-                stored.endOffset(),
-                new StoredHeader(
-                        ids.of(offsets),
-                        send.queueId,
-                        stored.queueOffset(),
-                        send.properties.sentUniqueKey(),
-                        regionId,
-                        traceOn,
-                        "",
-                        DedupFields.OFF));
     }
 
     private static DedupFields allNew(Send send) {
@@ -168,7 +147,7 @@ final class Receipts {
                 send.properties.waits(),
                 send.hints.patienceMillis(),
                 send.reply,
-                send.topic.isPacked() ? header.ofPackedTopic() : header);
+                header.of(send.topic.layout()));
     }
 
     /** Nothing was stored. */

@@ -27,7 +27,7 @@ final class Repeats {
      * @param onDedupThread takes a send that was handed over
      */
     boolean sortOut(Send send, RequestProcessor onDedupThread) {
-        send.deduplicates = send.claim.begin(send.topic);
+        send.deduplicates = send.claim.begin(send.topic, send.scope);
         if (send.thread == Send.On.DEDUP) {
             compare(send);
             return true;
@@ -38,6 +38,19 @@ final class Repeats {
             return false;
         }
         return claimIfNew(send) || !handOver(send, onDedupThread);
+    }
+
+    /** The same for a batch that becomes one record. It is a repeat only if it names its first copy. */
+    boolean sortOutWhole(Send send, RequestProcessor onDedupThread) {
+        if (!send.hints.isRepeat()) {
+            return true;
+        }
+        if (send.thread != Send.On.DEDUP) {
+            return !handOver(send, onDedupThread);
+        }
+        send.firstCopy =
+                namedCopies.ofWhole(send.topic, send.batch, send.hints.firstCopies()).orElse(null);
+        return true;
     }
 
     private static boolean claimIfNew(Send send) {
@@ -66,7 +79,8 @@ final class Repeats {
     private boolean findNamedCopies(Send send) {
         String offsetIds = send.hints.firstCopies();
         if (send.batch == null) {
-            send.firstCopy = namedCopies.of(send.topic, send.message, offsetIds).orElse(null);
+            send.firstCopy =
+                    namedCopies.of(send.topic, send.scope, send.message, offsetIds).orElse(null);
         } else {
             send.sorted = namedCopies.of(send.topic, send.batch, offsetIds).orElse(null);
         }

@@ -13,9 +13,10 @@ import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.BatchAppendRequest;
 import io.apogeemq.store.append.BatchOutcome;
+import io.apogeemq.store.append.Crc31;
 import io.apogeemq.store.append.HostAddress;
-import io.apogeemq.store.append.LightTargets;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 
 /**
  * The send that a thread is handling. Each step of {@link SendProcessor} reads what the steps before
@@ -58,8 +59,9 @@ final class Send implements AutoCloseable {
     Waits waits;
     AppendRequest message;
     BatchAppendRequest batch;
-    int packedMessages; // 0 unless the message is a packed batch
-    LightTargets lightQueues; // from LightSends; null unless the message enters any
+    Runnable staging; // null unless the message enters further queues, and so is staged in its own
+    // way
+    String scope = ""; // the names of those queues
 
     // 3. Repeats
     boolean deduplicates;
@@ -94,6 +96,26 @@ final class Send implements AutoCloseable {
         return header.batch() || request.code() == RequestCode.SEND_BATCH_MESSAGE;
     }
 
+    /** The request as one record, with its rewritten properties. */
+    AppendRequest asRecord(
+            String storedIn, int queue, int sysFlag, HostAddress storeHost, ByteBuffer body) {
+        return new AppendRequest(
+                storedIn,
+                queue,
+                header.flag(),
+                sysFlag,
+                header.bornTimestamp(),
+                bornHost(),
+                storeHost,
+                header.reconsumeTimes(),
+                0,
+                body,
+                Crc31.of(body),
+                properties.bytes(),
+                0,
+                properties.length());
+    }
+
     /** The encoded address of the producer. Direct mapped: a collision only costs a conversion. */
     HostAddress bornHost() {
         InetSocketAddress peer = reply.connection().remoteAddress();
@@ -116,8 +138,9 @@ final class Send implements AutoCloseable {
         hints = null;
         message = null;
         batch = null;
-        packedMessages = 0;
-        lightQueues = null;
+        staging = null;
+        scope = "";
+        deduplicates = false;
         firstCopy = null;
         sorted = null;
         appended = null;

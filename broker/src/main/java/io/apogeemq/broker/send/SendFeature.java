@@ -68,14 +68,17 @@ public final class SendFeature {
             Deduplicator deduplicator) {
         FeatureHost host = core.host();
         var namedCopies = new NamedCopies(host.store(), needs.transactions::isFresh);
+        var repeats = new Repeats(deduplicator, namedCopies);
+        var receipts = new Receipts(core.acks(), host.identity(), config.get());
         return new SendProcessor(
                 new MessageChecks(core, config),
                 requesters,
                 new Destinations(host, config, needs.transactions, needs.timers),
                 new LightSends(core),
-                new Repeats(deduplicator, namedCopies),
+                new PackedSend(core, config, repeats, receipts),
+                repeats,
                 new Appends(core, needs.transactions),
-                new Receipts(core.acks(), host.identity(), config.get()),
+                receipts,
                 sendOfEachThread(host, config.get(), deduplicator));
     }
 

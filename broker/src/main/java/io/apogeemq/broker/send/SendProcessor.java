@@ -21,6 +21,7 @@ final class SendProcessor implements RequestProcessor {
     private final Requesters requesters;
     private final Destinations destinations;
     private final LightSends lightSends;
+    private final PackedSend packed;
     private final Repeats repeats;
     private final Appends appends;
     private final Receipts receipts;
@@ -33,6 +34,7 @@ final class SendProcessor implements RequestProcessor {
             Requesters requesters,
             Destinations destinations,
             LightSends lightSends,
+            PackedSend packed,
             Repeats repeats,
             Appends appends,
             Receipts receipts,
@@ -41,6 +43,7 @@ final class SendProcessor implements RequestProcessor {
         this.requesters = requesters;
         this.destinations = destinations;
         this.lightSends = lightSends;
+        this.packed = packed;
         this.repeats = repeats;
         this.appends = appends;
         this.receipts = receipts;
@@ -61,11 +64,12 @@ final class SendProcessor implements RequestProcessor {
             requesters.noteIfRequest(send);
             destinations.choose(send);
             lightSends.choose(send);
-            if (send.packedMessages == 0 && !repeats.sortOut(send, onDedupThread)) {
-                return;
+            if (PackedSend.takes(send)) {
+                packed.store(send, onDedupThread);
+            } else if (repeats.sortOut(send, onDedupThread)) {
+                appends.append(send);
+                receipts.acknowledge(send);
             }
-            appends.append(send);
-            receipts.acknowledge(send);
         } catch (RequestRefused e) {
             receipts.refuse(reply, e);
         }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.common.message.MessageId;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderWriter;
@@ -26,7 +27,7 @@ final class StoredHeader implements CommandHeader, AckPolicy.Answers {
     private final boolean traceOn;
     private final String recallHandle;
     private final DedupFields dedup;
-    private boolean isPacked; // set before the header is passed on
+    private QueueLayout layout = QueueLayout.PLAIN; // set before the header is passed on
 
     /**
      * @param messageIds digits of the {@link MessageId}; for a batch all ids, separated by commas
@@ -53,9 +54,9 @@ final class StoredHeader implements CommandHeader, AckPolicy.Answers {
         this.dedup = requireNonNull(dedup, "dedup");
     }
 
-    /** Tells the producer that the topic takes packed batches. */
-    StoredHeader ofPackedTopic() {
-        isPacked = true;
+    /** Tells the producer how the topic stores batches. */
+    StoredHeader of(QueueLayout topicLayout) {
+        layout = topicLayout;
         return this;
     }
 
@@ -80,9 +81,7 @@ final class StoredHeader implements CommandHeader, AckPolicy.Answers {
         if (!recallHandle.isEmpty()) {
             out.put("recallHandle", recallHandle);
         }
-        if (isPacked) {
-            out.put("packed", true);
-        }
+        SendMessageResponseHeader.writeLayout(out, layout);
         dedup.write(out);
     }
 }

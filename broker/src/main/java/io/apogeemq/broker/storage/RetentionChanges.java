@@ -7,7 +7,6 @@ import io.apogeemq.broker.topic.LightTopics;
 import io.apogeemq.broker.topic.TopicCheck;
 import io.apogeemq.common.topic.Retention;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.read.TimeBoundary;
@@ -51,19 +50,7 @@ final class RetentionChanges implements TopicCheck {
         if (!isSet(Retention.ATTRIBUTE, present, wanted)) {
             return;
         }
-        if (TopicName.isSystem(topic)
-                || TopicName.isRetry(topic)
-                || TopicName.isDeadLetter(topic)) {
-            throw RequestRefused.invalid(
-                    "topic attribute 'retention' cannot be set on '%s': retries, dead letters and the broker's own topics are kept for fileReservedTime"
-                            .formatted(topic));
-        }
-        if (Retention.isLongerThan(wanted, ofBroker())
-                && "LITE".equals(wanted.attributes().get(TopicConfig.ATTRIBUTE_MESSAGE_TYPE))) {
-            throw RequestRefused.invalid(
-                    "topic attribute 'retention' of the lite topic '%s' cannot be longer than fileReservedTime: its channels are not archived"
-                            .formatted(topic));
-        }
+
         if (Retention.isLongerThan(wanted, ofBroker()) && !hasArchive.getAsBoolean()) {
             throw RequestRefused.invalid(
                     "topic attribute 'retention' is '%s', but this broker keeps its log for %d hours and has no archive: set archiveLocation, or raise fileReservedTime"

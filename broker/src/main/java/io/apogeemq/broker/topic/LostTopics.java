@@ -1,5 +1,6 @@
 package io.apogeemq.broker.topic;
 
+import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LostTopics {
     private static final Logger log = LoggerFactory.getLogger(LostTopics.class);
-    private static final String LIGHT_QUEUE_PREFIX = "%LMQ%";
+
     private static final int MAX_LINES = 20;
 
     private LostTopics() {}
@@ -58,7 +59,7 @@ final class LostTopics {
     /** Whether queues of this name belong to a topic that users create. */
     static boolean isOrdinary(String topic) {
         return !TopicName.isSystem(topic)
-                && !topic.startsWith(LIGHT_QUEUE_PREFIX)
+                && !LightQueueName.isLight(topic)
                 && TopicName.problem(topic).isEmpty();
     }
 }

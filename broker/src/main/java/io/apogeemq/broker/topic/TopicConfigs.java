@@ -5,6 +5,7 @@ import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -97,14 +98,17 @@ public final class TopicConfigs implements StateTable {
                 : Math.max(1, Math.min(found.readQueueNums(), found.writeQueueNums()));
     }
 
-    public boolean isPacked(String topic) {
+    public QueueLayout layout(String topic) {
         TopicConfig found = topics.get(topic);
-        return found != null && found.isPacked();
+        return found == null ? QueueLayout.PLAIN : found.layout();
     }
 
-    public boolean hasPriorities(String topic) {
-        TopicConfig found = topics.get(topic);
-        return found != null && found.hasPriorities();
+    /** See {@link TopicType#queueOfCopy}. Queues that are all alike take turns by the number. */
+    public int queueOfCopy(String topic, int level, long number) {
+        int queues = Math.max(1, queuesInUse(topic));
+        return find(topic)
+                .map(it -> it.type().queueOfCopy(level, queues, Math.floorMod(number, queues)))
+                .orElse(0);
     }
 
     /** For a client that the topic's permission refuses. */

@@ -1,5 +1,7 @@
 package io.apogeemq.broker.topic;
 
+import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.state.Confirmations;
@@ -9,6 +11,7 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicFilterType;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.common.topic.TopicPair;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -30,6 +33,7 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.HostAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +61,7 @@ public final class TopicProcessor {
     private final TopicConfigs topics;
     private final LightTopics light;
     private final HostAddress storeHost;
+    private final LiveConfig live;
     private final TopicDeletions deletions;
     private final Confirmations confirmations;
     private final Executor admin;
@@ -88,6 +93,7 @@ public final class TopicProcessor {
         this.store = host.store();
         this.light = light;
         this.storeHost = host.identity().storeHost();
+        this.live = host.live();
         this.stats = stats;
         this.brokerName = host.identity().brokerName();
         this.routesUpdated = routesUpdated;
@@ -111,7 +117,7 @@ public final class TopicProcessor {
                         header.order(),
                         Map.of());
         confirmations.requireReplicas();
-        TopicConfig checked = checked(wanted, TopicAttributes.parse(header.attributes()));
+        TopicConfig checked = checked(wanted, AttributeChanges.parse(header.attributes()));
         if (!header.force()) {
             requireHarmless(checked);
         }
@@ -199,10 +205,15 @@ public final class TopicProcessor {
         Optional<TopicConfig> present = topics.find(wanted.topicName());
         TopicConfig after =
                 wanted.withAttributes(
-                        TopicAttributes.apply(
+                        AttributeChanges.apply(
                                 present.map(TopicConfig::attributes).orElse(Map.of()),
                                 attributeChanges,
                                 present.isEmpty()));
+        Duration logKept = RetentionKeys.read(live.values()).fileReservedTime();
+        Optional<String> conflict = TopicPair.problem(present, after, logKept);
+        if (conflict.isPresent()) {
+            throw RequestRefused.invalid(conflict.get());
+        }
         checks.forEach(it -> it.requirePossible(present, after));
         return after;
     }

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.message.Message;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
+import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
 import io.apogeemq.store.RefusingFiles;
 import io.apogeemq.store.archive.ObjectIndex;
 import java.io.IOException;
@@ -58,6 +60,26 @@ class ArchiveWriterTest {
 
     private static List<Long> upTo(long end) {
         return LongStream.range(0, end).boxed().toList();
+    }
+
+    @Test
+    void refusesChannelsWithALongRetentionInEitherOrder() {
+        start();
+        String lite = "+message.type=LITE";
+        broker.create("Long", 1, LONG);
+        broker.create("Lite", 1, lite);
+
+        assertTrue(refusalOf("Long", lite).contains("its channels are not archived"));
+        assertTrue(refusalOf("Lite", LONG).contains("its channels are not archived"));
+        broker.create("Long", 1, lite + ",-retention");
+    }
+
+    private String refusalOf(String topic, String attributes) {
+        var header =
+                new CreateTopicRequestHeader(
+                        topic, "TBW102", 1, 1, 6, "SINGLE_TAG", 0, false, attributes, false);
+        return String.valueOf(
+                broker.fixture.call(RequestCode.UPDATE_AND_CREATE_TOPIC, header).remark());
     }
 
     @Test

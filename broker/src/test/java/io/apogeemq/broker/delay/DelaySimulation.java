@@ -7,6 +7,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreConfig;
@@ -237,7 +238,8 @@ final class DelaySimulation {
                         ? store.offsets().max()
                         : Math.min(progress.copiedBelow(), Timers.copiedBelow(timerStore, store));
         CopiedSources copied = new CopiedSources(store, from);
-        MessageCopier copier = new MessageCopier(store, HOST, topic -> 8, topic -> false);
+        MessageCopier copier =
+                new MessageCopier(store, HOST, topic -> 8, topic -> QueueLayout.PLAIN);
         levels[0] = new DelayLevels(LEVELS, progress.offsets(), store, copier, copied, timer);
         timers = new Timers(store, TIMERS, timerStore, copier, copied, clock, Runnable::run);
         timersTask = timer.add("timers", timers);

@@ -8,6 +8,7 @@ import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreConfig;
@@ -67,7 +68,8 @@ class DeliveryClockTest {
                         disk,
                         loops);
         TimerThread thread = new TimerThread(clock, loops, store.failingTasks());
-        MessageCopier copier = new MessageCopier(store, HOST, topic -> 8, topic -> false);
+        MessageCopier copier =
+                new MessageCopier(store, HOST, topic -> 8, topic -> QueueLayout.PLAIN);
         CopiedSources none = new CopiedSources(store, store.offsets().max());
         files = store.openTimers(TopicName.TIMER_WHEEL, SIZES);
         levels = new DelayLevels(List.of(LEVEL), Map.of(), store, copier, none, thread);
@@ -210,7 +212,7 @@ class DeliveryClockTest {
                         List.of(LEVEL),
                         Map.of(),
                         store,
-                        new MessageCopier(store, HOST, topic -> 8, topic -> false),
+                        new MessageCopier(store, HOST, topic -> 8, topic -> QueueLayout.PLAIN),
                         new CopiedSources(store, 0),
                         new TimerThread(clock, loops, store.failingTasks()));
 

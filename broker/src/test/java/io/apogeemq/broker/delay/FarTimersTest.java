@@ -10,6 +10,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreConfig;
@@ -67,7 +68,7 @@ class FarTimersTest {
                         store,
                         TimerConfig.DEFAULT,
                         files,
-                        new MessageCopier(store, HOST, topic -> 8, topic -> false),
+                        new MessageCopier(store, HOST, topic -> 8, topic -> QueueLayout.PLAIN),
                         new CopiedSources(store, store.offsets().max()),
                         clock,
                         Runnable::run);

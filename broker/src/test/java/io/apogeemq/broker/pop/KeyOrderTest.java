@@ -288,7 +288,7 @@ class KeyOrderTest extends WithOneBroker {
                                 body));
 
         assertNotEquals(SUCCESS, answer.code());
-        assertTrue(answer.remark().contains("can only be 'key'"), answer.remark());
+        assertTrue(answer.remark().contains("expected key"), answer.remark());
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreConfig;
@@ -79,7 +80,7 @@ class HalfRecoveryTest {
                         TopicName.TRANSACTION_HALF, HOST, store.now(), new byte[10], properties),
                 receipt);
         Clock.SYSTEM.await(store.dispatched().reach(receipt.endOffset()), Duration.ofMinutes(1));
-        var copier = new MessageCopier(store, HOST, topic -> 8, topic -> false);
+        var copier = new MessageCopier(store, HOST, topic -> 8, topic -> QueueLayout.PLAIN);
         new HalfReader(store)
                 .read(
                         0,

@@ -9,6 +9,7 @@ import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreConfig;
@@ -60,7 +61,8 @@ class TransactionCheckerTest {
                         new HalfReader(store),
                         new HalfEnding(
                                 halves,
-                                new MessageCopier(store, HOST, topic -> 8, topic -> false),
+                                new MessageCopier(
+                                        store, HOST, topic -> 8, topic -> QueueLayout.PLAIN),
                                 () -> {}),
                         new CheckRequests(
                                 ProducerGroupsFixture.of("PG", producer, clock), "broker-a"),

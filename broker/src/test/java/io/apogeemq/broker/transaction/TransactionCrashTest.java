@@ -23,6 +23,7 @@ import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
@@ -188,7 +189,7 @@ class TransactionCrashTest {
                                             store,
                                             HostAddress.of(new byte[4], 1),
                                             topic -> 8,
-                                            topic -> false),
+                                            topic -> QueueLayout.PLAIN),
                                     offsets,
                                     ProducerGroupsFixture.of(GROUP, producer, clock),
                                     new AckPolicy(

@@ -19,7 +19,6 @@ import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -43,16 +42,7 @@ final class SendBack {
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
     private static final Logger log = LoggerFactory.getLogger(SendBack.class);
 
-    /** Properties that would give the copy another treatment than a retry, or don't fit it. */
-    private static final Set<String> NOT_COPIED =
-            Set.of(
-                    PropertyKeys.TRANSACTION_PREPARED,
-                    PropertyKeys.DELAY,
-                    PropertyKeys.TIMER_DELAY_SEC,
-                    PropertyKeys.TIMER_DELAY_MS,
-                    PropertyKeys.TIMER_DELIVER_MS,
-                    PropertyKeys.MESSAGE_TYPE,
-                    PropertyKeys.RECORD_CRC);
+    private static final List<String> NOT_COPIED = PropertyKeys.Trait.NOT_RETRIED.names();
 
     private final ClientConnections connections;
     private final QueueCalls calls;

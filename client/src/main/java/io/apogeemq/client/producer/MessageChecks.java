@@ -8,36 +8,9 @@ import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Validates messages before sending, to save a round trip. */
 final class MessageChecks {
-    private static final Set<String> KEPT_IN_BATCHES =
-            Set.of(
-                    PropertyKeys.KEYS,
-                    PropertyKeys.TAGS,
-                    PropertyKeys.WAIT,
-                    PropertyKeys.UNIQUE_KEY,
-                    PropertyKeys.SHARDING_KEY);
-
-    /** What a message that is sent on may have, without asking anything of the broker. */
-    private static final Set<String> LEFT_BY_DELIVERY =
-            Set.of(
-                    PropertyKeys.CLUSTER,
-                    PropertyKeys.REGION,
-                    PropertyKeys.TRACE_ON,
-                    PropertyKeys.MIN_OFFSET,
-                    PropertyKeys.MAX_OFFSET,
-                    PropertyKeys.REAL_TOPIC,
-                    PropertyKeys.REAL_QUEUE_ID,
-                    PropertyKeys.RETRY_TOPIC,
-                    PropertyKeys.ORIGIN_MESSAGE_ID,
-                    PropertyKeys.DLQ_ORIGIN_TOPIC,
-                    PropertyKeys.DLQ_ORIGIN_MESSAGE_ID,
-                    PropertyKeys.REDRIVEN_FROM,
-                    PropertyKeys.REDRIVEN_MESSAGE_ID,
-                    PropertyKeys.PRODUCER_GROUP,
-                    PropertyKeys.TRANSACTION_ID);
 
     private MessageChecks() {}
 
@@ -159,13 +132,7 @@ final class MessageChecks {
      */
     static boolean fitsIntoBatch(Message message) {
         return !TopicName.isRetry(message.topic())
-                && !message.properties().has(PropertyKeys.LITE_TOPIC)
-                && !message.properties()
-                        .anyName(
-                                name ->
-                                        PropertyKeys.isReserved(name)
-                                                && !KEPT_IN_BATCHES.contains(name)
-                                                && !LEFT_BY_DELIVERY.contains(name));
+                && !message.properties().anyName(name -> !PropertyKeys.Trait.BATCHED.isOf(name));
     }
 
     static boolean isDelayed(MessageProperties properties) {

@@ -17,16 +17,7 @@ import java.util.function.Function;
  * <p>Threads: immutable.
  */
 final class SendInterceptors {
-    /** They make a message a transaction, a request or a reply. */
-    private static final List<String> KEPT =
-            List.of(
-                    PropertyKeys.TRANSACTION_PREPARED,
-                    PropertyKeys.PRODUCER_GROUP,
-                    PropertyKeys.CHECK_IMMUNITY_TIME_IN_SECONDS,
-                    PropertyKeys.CORRELATION_ID,
-                    PropertyKeys.REPLY_TO_CLIENT,
-                    PropertyKeys.TTL,
-                    PropertyKeys.MESSAGE_TYPE);
+    private static final List<String> KEPT = PropertyKeys.Trait.OF_EXCHANGE.names();
 
     private final List<SendInterceptor> interceptors;
 

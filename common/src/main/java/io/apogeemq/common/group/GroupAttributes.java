@@ -11,6 +11,7 @@ import java.util.Optional;
 
 /** The attributes of consumer groups. Brokers also store unknown ones, which newer tools may set. */
 public final class GroupAttributes {
+    private static final int MAX_WARNINGS = 10;
     private static final Values<Boolean> SWITCH = Values.oneOf(List.of(true, false)).inAnyCase();
     private static final Values<Long> LIMIT =
             Values.number("a number, or -1 for no limit", -1, Integer.MAX_VALUE);
@@ -73,6 +74,7 @@ public final class GroupAttributes {
                 .map(it -> it.startsWith("+") ? it.substring(1) : it)
                 .filter(it -> SCHEMA.find(it).isEmpty())
                 .sorted()
+                .limit(MAX_WARNINGS)
                 .map(
                         it ->
                                 "group attribute '%s' has no effect, since it %s"

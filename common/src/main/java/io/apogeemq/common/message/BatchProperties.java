@@ -8,43 +8,10 @@ import java.util.stream.Stream;
 /** Which of the properties that a producer gave a message of a batch reach its consumers. */
 public final class BatchProperties {
     /** Set by brokers, or by the consumer of a message that is sent on. Single sends lose them too. */
-    public static final List<String> NOT_FROM_PRODUCERS =
-            List.of(
-                    PropertyKeys.CLUSTER,
-                    PropertyKeys.REGION,
-                    PropertyKeys.TRACE_ON,
-                    PropertyKeys.MIN_OFFSET,
-                    PropertyKeys.MAX_OFFSET,
-                    PropertyKeys.CONSUME_START_TIME,
-                    PropertyKeys.POP_CHECKPOINT,
-                    PropertyKeys.POP_CHECKPOINT_OFFSET,
-                    PropertyKeys.FIRST_POP_TIME,
-                    PropertyKeys.INNER_NUM,
-                    PropertyKeys.INNER_BASE,
-                    PropertyKeys.INNER_MULTI_DISPATCH,
-                    PropertyKeys.INNER_MULTI_QUEUE_OFFSET,
-                    PropertyKeys.TRANSACTION_PREPARED_QUEUE_OFFSET,
-                    PropertyKeys.TRANSACTION_CHECK_TIMES,
-                    PropertyKeys.TIMER_ENQUEUE_MS,
-                    PropertyKeys.TIMER_DEQUEUE_MS,
-                    PropertyKeys.TIMER_ROLL_TIMES,
-                    PropertyKeys.TIMER_CARRIED,
-                    PropertyKeys.TIMER_OUT_MS,
-                    PropertyKeys.TIMER_DELETE_UNIQUE_KEY,
-                    PropertyKeys.TIMER_DELAY_LEVEL,
-                    PropertyKeys.RECORD_CRC);
-
-    /** The messages of a batch arrive at once, so consumers must not take them for ones that waited. */
-    private static final List<String> WAITING =
-            List.of(
-                    PropertyKeys.DELAY,
-                    PropertyKeys.TIMER_DELAY_SEC,
-                    PropertyKeys.TIMER_DELAY_MS,
-                    PropertyKeys.TIMER_DELIVER_MS,
-                    PropertyKeys.TRANSACTION_PREPARED);
+    public static final List<String> NOT_FROM_PRODUCERS = PropertyKeys.Trait.STRIPPED.names();
 
     private static final byte[][] DROPPED =
-            Stream.concat(NOT_FROM_PRODUCERS.stream(), WAITING.stream())
+            Stream.concat(NOT_FROM_PRODUCERS.stream(), PropertyKeys.Trait.WAITS.names().stream())
                     .map(BatchProperties::ascii)
                     .toArray(byte[][]::new);
     private static final byte[] TRANSIENT = ascii(PropertyKeys.TRANSIENT_PREFIX);

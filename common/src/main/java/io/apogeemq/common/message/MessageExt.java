@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.zip.CRC32;
 
 /**
@@ -37,19 +36,6 @@ public record MessageExt(
         byte[] body,
         MessageProperties properties,
         int storedBytes) { // length of the whole record
-
-    /** The reserved properties that belong to the message, and not to one delivery of it. */
-    private static final Set<String> SENT_ON =
-            Set.of(
-                    PropertyKeys.TAGS,
-                    PropertyKeys.KEYS,
-                    PropertyKeys.UNIQUE_KEY,
-                    PropertyKeys.SHARDING_KEY,
-                    PropertyKeys.BUYER_ID,
-                    PropertyKeys.TRACE_CONTEXT,
-                    PropertyKeys.CORRELATION_ID,
-                    PropertyKeys.REPLY_TO_CLIENT,
-                    PropertyKeys.TTL);
 
     /**
      * In place of the checksum: it is calculated when somebody asks. A message of a packed batch has
@@ -163,11 +149,11 @@ public record MessageExt(
     }
 
     /**
-     * The message for sending it on: with its id, body, flag, tags, keys and the application's
+     * The message for sending it on: with its id, body, flag, tags, keys, priority and the application's
      * properties, but without its delay, transaction and retries. A request can still be answered.
      *
      * <p>If it returns to the topic that it came from, {@code RETRY_TOPIC} says so. Otherwise a topic
-     * that de-duplicates would drop it as a repeat.
+     * that de-duplicates would drop it as a repeat. Only there does it keep its lite topic.
      *
      * @throws IllegalStateException if the body is still compressed
      */
@@ -178,15 +164,21 @@ public record MessageExt(
                             + msgId()
                             + "' is still compressed: raise the consumer's maxBodyBytes, or use withPlainBody");
         }
+        boolean returns =
+                newTopic.equals(topic)
+                        || newTopic.equals(properties.getOr(PropertyKeys.RETRY_TOPIC, ""));
         MessageProperties.Builder kept = properties.toBuilder();
         properties.forEach(
                 (name, value) -> {
-                    if (PropertyKeys.isReserved(name) && !SENT_ON.contains(name)) {
+                    if (!PropertyKeys.Trait.SENT_ON.isOf(name)
+                            && !(returns && PropertyKeys.Trait.OF_TOPIC.isOf(name))) {
                         kept.remove(name);
                     }
                 });
-        if (newTopic.equals(topic)
-                || newTopic.equals(properties.getOr(PropertyKeys.RETRY_TOPIC, ""))) {
+        if (messageGroup().isPresent()) {
+            kept.remove(PropertyKeys.PRIORITY); // order wins, and a producer refuses both
+        }
+        if (returns) {
             kept.put(PropertyKeys.RETRY_TOPIC, newTopic);
         }
         return Message.builder(newTopic).flag(flag).body(body).build().withProperties(kept.build());

@@ -1,5 +1,9 @@
 package io.apogeemq.common.message;
 
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Reserved property names. Source: store spec, "CommitLog" section 4. */
@@ -117,77 +121,123 @@ public final class PropertyKeys {
     /** Prefix of properties that a client adds to received messages; never stored. */
     public static final String TRANSIENT_PREFIX = "__RMQ.TRANSIENT.";
 
-    private static final Set<String> RESERVED =
-            Set.of(
-                    KEYS,
-                    TAGS,
-                    WAIT,
-                    DELAY,
-                    TIMER_DELAY_SEC,
-                    TIMER_DELAY_MS,
-                    TIMER_DELIVER_MS,
-                    SHARDING_KEY,
-                    PRIORITY,
-                    BUYER_ID,
-                    INSTANCE_ID,
-                    CHECK_IMMUNITY_TIME_IN_SECONDS,
-                    UNIQUE_KEY,
-                    EXTEND_UNIQUE_INFO,
-                    DUPLICATE_INFO,
-                    CLUSTER,
-                    REGION,
-                    TRACE_ON,
-                    TRACE_CONTEXT,
-                    BORN_HOST,
-                    BORN_TIMESTAMP,
-                    RETRY_TOPIC,
-                    ORIGIN_MESSAGE_ID,
-                    RECONSUME_TIME,
-                    MAX_RECONSUME_TIMES,
-                    CONSUME_START_TIME,
-                    DLQ_ORIGIN_TOPIC,
-                    DLQ_ORIGIN_MESSAGE_ID,
-                    REDRIVEN_FROM,
-                    REDRIVEN_MESSAGE_ID,
-                    REAL_TOPIC,
-                    REAL_QUEUE_ID,
-                    FORWARD_QUEUE_ID,
-                    REDIRECT,
-                    MIN_OFFSET,
-                    MAX_OFFSET,
-                    TRANSFER_FLAG,
-                    CORRECTION_FLAG,
-                    MQ2_FLAG,
-                    TRANSACTION_PREPARED,
-                    PRODUCER_GROUP,
-                    TRANSACTION_ID,
-                    TRANSACTION_CHECK_TIMES,
-                    TRANSACTION_PREPARED_QUEUE_OFFSET,
-                    INNER_NUM,
-                    INNER_BASE,
-                    INNER_MULTI_DISPATCH,
-                    INNER_MULTI_QUEUE_OFFSET,
-                    CORRELATION_ID,
-                    REPLY_TO_CLIENT,
-                    TTL,
-                    ARRIVE_TIME,
-                    PUSH_REPLY_TIME,
-                    MESSAGE_TYPE,
-                    POP_CHECKPOINT,
-                    POP_CHECKPOINT_OFFSET,
-                    FIRST_POP_TIME,
-                    TIMER_ENQUEUE_MS,
-                    TIMER_DEQUEUE_MS,
-                    TIMER_ROLL_TIMES,
-                    TIMER_OUT_MS,
-                    TIMER_DELETE_UNIQUE_KEY,
-                    TIMER_DELAY_LEVEL,
-                    RECORD_CRC);
+    /** The classification of properties: who may set one, whether it makes a message distinct, and which copies keep it. */
+    public enum Trait {
+        /** Applications may set it by name. */
+        FREE,
+        /** Only brokers write it, and they remove what a producer has sent. */
+        STRIPPED,
+        /** Messages that differ in it are no repeats. */
+        DISTINCT,
+        /** It belongs to the message and not to one delivery, so a message that is sent on keeps it. */
+        SENT_ON,
+        /** A message that is sent on keeps it only within its topic. */
+        OF_TOPIC,
+        /** It holds a message back. Batches arrive at once, and lose it. */
+        WAITS,
+        /** It means the same in a batch as alone. */
+        BATCHED,
+        /** It makes a message a transaction, a request or a reply, so interceptors can't change it. */
+        OF_EXCHANGE,
+        /** The copy that a consumer sends for a retry loses it. */
+        NOT_RETRIED,
+        /** It is only true of a message that has failed, so a redrive removes it. */
+        NOT_REDRIVEN;
+
+        private static final Set<Trait> OF_APPLICATIONS =
+                EnumSet.of(FREE, DISTINCT, SENT_ON, BATCHED);
+        private static final Map<String, Set<Trait>> TABLE = new LinkedHashMap<>();
+
+        static {
+            row(KEYS, DISTINCT, SENT_ON, BATCHED);
+            row(TAGS, DISTINCT, SENT_ON, BATCHED);
+            row(WAIT, BATCHED);
+            row(DELAY, DISTINCT, WAITS, NOT_RETRIED, NOT_REDRIVEN);
+            row(TIMER_DELAY_SEC, DISTINCT, WAITS, NOT_RETRIED);
+            row(TIMER_DELAY_MS, DISTINCT, WAITS, NOT_RETRIED);
+            row(TIMER_DELIVER_MS, DISTINCT, WAITS, NOT_RETRIED);
+            row(SHARDING_KEY, DISTINCT, SENT_ON, BATCHED);
+            row(PRIORITY, DISTINCT, SENT_ON);
+            row(LITE_TOPIC, FREE, DISTINCT, OF_TOPIC);
+            row(BUYER_ID, DISTINCT, SENT_ON);
+            row(INSTANCE_ID, DISTINCT);
+            row(CHECK_IMMUNITY_TIME_IN_SECONDS, OF_EXCHANGE);
+            row(UNIQUE_KEY, SENT_ON, BATCHED);
+            row(EXTEND_UNIQUE_INFO);
+            row(DUPLICATE_INFO);
+            row(CLUSTER, STRIPPED, BATCHED);
+            row(REGION, STRIPPED, BATCHED);
+            row(TRACE_ON, STRIPPED, BATCHED);
+            row(TRACE_CONTEXT, SENT_ON);
+            row(BORN_HOST);
+            row(BORN_TIMESTAMP);
+            row(RETRY_TOPIC, BATCHED, NOT_REDRIVEN);
+            row(ORIGIN_MESSAGE_ID, BATCHED, NOT_REDRIVEN);
+            row(RECONSUME_TIME, NOT_REDRIVEN);
+            row(MAX_RECONSUME_TIMES, NOT_REDRIVEN);
+            row(CONSUME_START_TIME, STRIPPED, NOT_REDRIVEN);
+            row(DLQ_ORIGIN_TOPIC, BATCHED, NOT_REDRIVEN);
+            row(DLQ_ORIGIN_MESSAGE_ID, BATCHED, NOT_REDRIVEN);
+            row(REDRIVEN_FROM, BATCHED);
+            row(REDRIVEN_MESSAGE_ID, BATCHED);
+            row(REAL_TOPIC, BATCHED, NOT_REDRIVEN);
+            row(REAL_QUEUE_ID, BATCHED, NOT_REDRIVEN);
+            row(FORWARD_QUEUE_ID);
+            row(REDIRECT);
+            row(MIN_OFFSET, STRIPPED, BATCHED);
+            row(MAX_OFFSET, STRIPPED, BATCHED);
+            row(TRANSFER_FLAG);
+            row(CORRECTION_FLAG);
+            row(MQ2_FLAG);
+            row(TRANSACTION_PREPARED, WAITS, OF_EXCHANGE, NOT_RETRIED);
+            row(PRODUCER_GROUP, DISTINCT, BATCHED, OF_EXCHANGE);
+            row(TRANSACTION_ID, BATCHED);
+            row(TRANSACTION_CHECK_TIMES, STRIPPED);
+            row(TRANSACTION_PREPARED_QUEUE_OFFSET, STRIPPED);
+            row(INNER_NUM, STRIPPED);
+            row(INNER_BASE, STRIPPED);
+            row(INNER_MULTI_DISPATCH, STRIPPED);
+            row(INNER_MULTI_QUEUE_OFFSET, STRIPPED);
+            row(CORRELATION_ID, DISTINCT, SENT_ON, OF_EXCHANGE);
+            row(REPLY_TO_CLIENT, SENT_ON, OF_EXCHANGE);
+            row(TTL, SENT_ON, OF_EXCHANGE);
+            row(ARRIVE_TIME);
+            row(PUSH_REPLY_TIME);
+            row(MESSAGE_TYPE, OF_EXCHANGE, NOT_RETRIED);
+            row(POP_CHECKPOINT, STRIPPED);
+            row(POP_CHECKPOINT_OFFSET, STRIPPED);
+            row(FIRST_POP_TIME, STRIPPED, NOT_REDRIVEN);
+            row(TIMER_ENQUEUE_MS, STRIPPED);
+            row(TIMER_DEQUEUE_MS, STRIPPED);
+            row(TIMER_ROLL_TIMES, STRIPPED);
+            row(TIMER_CARRIED, STRIPPED);
+            row(TIMER_OUT_MS, STRIPPED);
+            row(TIMER_DELETE_UNIQUE_KEY, STRIPPED);
+            row(TIMER_DELAY_LEVEL, STRIPPED);
+            row(RECORD_CRC, STRIPPED, NOT_RETRIED);
+        }
+
+        private static void row(String name, Trait... traits) {
+            TABLE.put(name, Set.of(traits));
+        }
+
+        /** Whether a property has this trait. Hot: no allocation. */
+        public boolean isOf(String name) {
+            return name.startsWith(TRANSIENT_PREFIX)
+                    ? this == STRIPPED
+                    : TABLE.getOrDefault(name, OF_APPLICATIONS).contains(this);
+        }
+
+        /** The properties in the table that have it. */
+        public List<String> names() {
+            return TABLE.keySet().stream().filter(this::isOf).toList();
+        }
+    }
 
     private PropertyKeys() {}
 
     /** Whether the name is reserved. */
     public static boolean isReserved(String name) {
-        return RESERVED.contains(name) || name.startsWith(TRANSIENT_PREFIX);
+        return !Trait.FREE.isOf(name);
     }
 }

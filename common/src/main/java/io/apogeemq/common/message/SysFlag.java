@@ -1,6 +1,7 @@
 package io.apogeemq.common.message;
 
 import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.topic.QueueLayout;
 
 /**
  * The bit flags of a message.
@@ -109,5 +110,11 @@ public final class SysFlag {
 
     public static int withoutCompression(int sysFlag) {
         return sysFlag & ~(COMPRESSED | COMPRESSION_MASK);
+    }
+
+    /** The flags of a record that holds one message, in a topic of this layout. */
+    public static int ofSingleMessage(int sysFlag, QueueLayout layout) {
+        int own = sysFlag & ~(INNER_BATCH | NEED_UNWRAP | IN_PACKED_TOPIC);
+        return layout == QueueLayout.PACKED ? own | IN_PACKED_TOPIC : own;
     }
 }

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 /** Tests of {@link Message} and {@link SysFlag}. */
@@ -67,6 +68,19 @@ class MessageTest {
             assertEquals(
                     Optional.empty(), message.toMessage("U").property(PropertyKeys.RETRY_TOPIC));
         }
+    }
+
+    @Test
+    void keepsItsPriorityWhenSentOnButItsChannelOnlyWithinItsTopic() {
+        MessageExt lite =
+                received("T", MessageProperties.builder().put(PropertyKeys.LITE_TOPIC, "c"));
+        var urgent = MessageProperties.builder().put(PropertyKeys.PRIORITY, "3");
+
+        assertEquals(Optional.empty(), lite.toMessage("U").liteTopic());
+        assertEquals(Optional.of("c"), lite.toMessage("T").liteTopic());
+        assertEquals(OptionalInt.of(3), received("T", urgent).toMessage("U").priority());
+        MessageExt ordered = received("T", urgent.put(PropertyKeys.SHARDING_KEY, "k"));
+        assertEquals(OptionalInt.empty(), ordered.toMessage("U").priority());
     }
 
     private static MessageExt received(String topic, MessageProperties.Builder with) {

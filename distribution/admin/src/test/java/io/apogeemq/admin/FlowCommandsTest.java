@@ -106,6 +106,16 @@ class FlowCommandsTest {
         assertProblem("updateQuota -t Orders --messages 0", "expected a number from 1");
     }
 
+    @Test
+    void warnsOfAMistypedGroupAttribute() {
+        String update = "updateSubGroup -c DefaultCluster -g typo --attributes ";
+        var mistyped = run(update + "+oder=key");
+
+        assertEquals(0, mistyped.exitCode());
+        assertTrue(mistyped.err().contains("did you mean 'order'?"), mistyped.err());
+        assertEquals("", run(update + "+order=key,-oder").err());
+    }
+
     private static void assertProblem(String line, String text) {
         String problem = run(line).err();
         assertTrue(problem.contains(text), problem);

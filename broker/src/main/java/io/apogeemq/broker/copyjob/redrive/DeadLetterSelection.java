@@ -5,7 +5,6 @@ import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.MessageProperties;
-import io.apogeemq.common.message.Priority;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
@@ -24,20 +23,7 @@ public final class DeadLetterSelection implements Selection {
     private static final byte[] MESSAGE_ID =
             PropertyKeys.REDRIVEN_MESSAGE_ID.getBytes(StandardCharsets.US_ASCII);
 
-    /** What is only true of a message while it is retried, or dead. */
-    private static final List<String> REMOVED =
-            List.of(
-                    PropertyKeys.DELAY,
-                    PropertyKeys.REAL_TOPIC,
-                    PropertyKeys.REAL_QUEUE_ID,
-                    PropertyKeys.RETRY_TOPIC,
-                    PropertyKeys.ORIGIN_MESSAGE_ID,
-                    PropertyKeys.RECONSUME_TIME,
-                    PropertyKeys.MAX_RECONSUME_TIMES,
-                    PropertyKeys.CONSUME_START_TIME,
-                    PropertyKeys.FIRST_POP_TIME,
-                    PropertyKeys.DLQ_ORIGIN_TOPIC,
-                    PropertyKeys.DLQ_ORIGIN_MESSAGE_ID);
+    private static final List<String> REMOVED = PropertyKeys.Trait.NOT_REDRIVEN.names();
 
     private final RedriveOrder order;
     private final String deadLetters;
@@ -121,8 +107,8 @@ public final class DeadLetterSelection implements Selection {
 
     /** A copy that can go through all retries again. */
     private Copy copy(SourceRecord letter, String target) {
-        int priority = Priority.parse(letter.property(PropertyKeys.PRIORITY));
-        Copy copy = Copy.of(letter, target, targets.queue(target, letter.queueOffset(), priority));
+
+        Copy copy = Copy.of(letter, target, targets.queue(target, letter));
         for (String name : REMOVED) {
             copy = copy.without(name);
         }

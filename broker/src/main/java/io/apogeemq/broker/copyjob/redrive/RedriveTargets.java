@@ -1,10 +1,12 @@
 package io.apogeemq.broker.copyjob.redrive;
 
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.topic.Namespaces;
 import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.Priority;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -96,11 +98,11 @@ public final class RedriveTargets {
         return "";
     }
 
-    /** A queue of the topic: that of the priority if it has levels, else the next one for the next number. */
-    int queue(String topic, long number, int priority) {
-        if (priority != Priority.NONE && topics.hasPriorities(topic)) {
-            return Priority.queue(priority, topics.queuesInUse(topic));
-        }
-        return (int) (number % Math.max(1, topics.queuesInUse(topic)));
+    /** A queue of the topic: that of the priority if it has levels, else the next one for the next letter. */
+    int queue(String topic, SourceRecord letter) {
+        return topics.queueOfCopy(
+                topic,
+                Priority.parse(letter.property(PropertyKeys.PRIORITY)),
+                letter.queueOffset());
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.broker.copyjob.run;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.topic.TopicConfigs;
-import io.apogeemq.common.message.Priority;
 import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
@@ -58,13 +57,8 @@ final class EveryMessage implements Selection {
         }
         if (LetterChanges.carriesLetters(order)) {
             queueId = 0; // the only one that has states, and that a redrive reads
-        } else if (order.spread() && topics.hasPriorities(order.targetTopic())) {
-            queueId = Priority.queue(queueId, topics.queuesInUse(order.targetTopic()));
         } else if (order.spread()) {
-            queueId =
-                    Math.floorMod(
-                            queueOffset + queueId,
-                            Math.max(1, topics.queuesInUse(order.targetTopic())));
+            queueId = topics.queueOfCopy(order.targetTopic(), queueId, queueOffset + queueId);
         }
         return new Copied(Copy.of(message, order.targetTopic(), queueId));
     }

@@ -46,8 +46,9 @@ public final class Claim implements AutoCloseable {
     }
 
     /** Begins a request; returns whether its topic de-duplicates. If not, nothing need be taken. */
-    public boolean begin(TopicConfig topic) {
-        rule = deduplicator().rules().of(topic);
+    public boolean begin(TopicConfig topic, String scope) {
+        TopicRule ofTopic = deduplicator().rules().of(topic);
+        rule = ofTopic == null ? null : ofTopic.within(scope);
         return rule != null;
     }
 

@@ -4,11 +4,9 @@ import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.PropertyScanner;
-import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.append.AppendRequest;
-import io.apogeemq.store.file.MappedSlice;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -16,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * A message in a request or in the log, as far as it is compared with another.
@@ -24,21 +21,6 @@ import java.util.Set;
  * <p>Threads: confined to one; valid as long as the buffer of its body.
  */
 final class Content {
-    /** The reserved properties that are the application's choice. */
-    private static final Set<String> CHOSEN =
-            Set.of(
-                    PropertyKeys.TAGS,
-                    PropertyKeys.KEYS,
-                    PropertyKeys.SHARDING_KEY,
-                    PropertyKeys.CORRELATION_ID,
-                    PropertyKeys.PRODUCER_GROUP);
-
-    private static final Set<String> DELAYS =
-            Set.of(
-                    PropertyKeys.DELAY,
-                    PropertyKeys.TIMER_DELAY_SEC,
-                    PropertyKeys.TIMER_DELAY_MS,
-                    PropertyKeys.TIMER_DELIVER_MS);
 
     /** Tracing agents set these anew for each attempt: W3C, Zipkin, Jaeger, SkyWalking. */
     private static final List<String> TRACING_PREFIXES =
@@ -88,12 +70,10 @@ final class Content {
                 Arrays.copyOf(message.properties(), message.propertiesLength()));
     }
 
-    /** Of the only record of a slice. */
-    static Content of(MappedSlice slice) {
-        SourceRecord record = SourceRecord.of(slice);
+    static Content of(SourceRecord record) {
         return new Content(
                 Kind.of(record.topic()),
-                slice.buffer().getInt(RecordLayout.FLAG),
+                record.flag(),
                 record.sysFlag(),
                 record.body(),
                 record.encodedProperties());
@@ -148,7 +128,8 @@ final class Content {
         MessageProperties.parse(properties, 0, properties.length)
                 .forEach(
                         (name, value) -> {
-                            if (DELAYS.contains(name) ? withDelays : isChosen(name)) {
+                            if (isChosen(name)
+                                    && (withDelays || !PropertyKeys.Trait.WAITS.isOf(name))) {
                                 chosen.put(name, value);
                             }
                         });
@@ -156,11 +137,10 @@ final class Content {
     }
 
     private static boolean isChosen(String name) {
-        if (PropertyKeys.isReserved(name)) {
-            return CHOSEN.contains(name);
-        }
+
         String lowerCase = name.toLowerCase(Locale.ROOT);
-        return TRACING_PREFIXES.stream().noneMatch(lowerCase::startsWith);
+        return PropertyKeys.Trait.DISTINCT.isOf(name)
+                && TRACING_PREFIXES.stream().noneMatch(lowerCase::startsWith);
     }
 
     private String property(String name) {

@@ -38,6 +38,11 @@ final class FirstCopies {
         return waits(record) ? record.property(PropertyKeys.REAL_TOPIC) : record.topic();
     }
 
+    /** See {@link TopicRule#scope}. */
+    static String scopeOf(SourceRecord record) {
+        return record.property(PropertyKeys.INNER_MULTI_DISPATCH);
+    }
+
     private static boolean waits(SourceRecord record) {
         return Content.Kind.of(record.topic()) != Content.Kind.AT_ONCE;
     }
@@ -48,6 +53,12 @@ final class FirstCopies {
      * @throws RequestRefused if it is too early to tell whether the record is safe
      */
     Optional<FirstCopy> repeatedBy(Content message, TopicRule rule, long physicalOffset) {
+        return matching(record -> rule.isRepeat(Content.of(record), message), rule, physicalOffset);
+    }
+
+    /** The same with another comparison of the contents. */
+    Optional<FirstCopy> matching(
+            Predicate<SourceRecord> isRepeated, TopicRule rule, long physicalOffset) {
         try (MappedSlice slice = records.at(physicalOffset).orElse(null)) {
             if (slice == null) {
                 return Optional.empty();
@@ -58,7 +69,8 @@ final class FirstCopies {
                             && !store.wasDeletedAfter(rule.topic(), physicalOffset)
                             && (waits(record) || rule.hasQueue(record.queueId()))
                             && record.ageMillis(store) <= rule.windowMillis()
-                            && rule.isRepeat(Content.of(slice), message)
+                            && scopeOf(record).equals(rule.scope())
+                            && isRepeated.test(record)
                             && !mayNeverArrive(record);
             if (!isRepeat) {
                 return Optional.empty();

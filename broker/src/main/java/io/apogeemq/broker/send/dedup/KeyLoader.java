@@ -126,7 +126,8 @@ final class KeyLoader {
         boolean isHalf = record.topic().equals(TopicName.TRANSACTION_HALF);
         return new Key(
                 record.physicalOffset(),
-                rule.fingerprint(properties, properties.length, body, 0, body.limit(), isHalf),
+                rule.within(FirstCopies.scopeOf(record))
+                        .fingerprint(properties, properties.length, body, 0, body.limit(), isHalf),
                 timeOf(record) + rule.windowMillis());
     }
 

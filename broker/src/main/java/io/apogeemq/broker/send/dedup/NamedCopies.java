@@ -3,6 +3,7 @@ package io.apogeemq.broker.send.dedup;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.MessageId;
+import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendRequest;
@@ -33,8 +34,35 @@ public final class NamedCopies {
     }
 
     /** The first copy, if the message repeats the record with this offset id. */
-    public Optional<FirstCopy> of(TopicConfig topic, AppendRequest message, String offsetId) {
-        return at(offsetId, topic, Content.of(message));
+    public Optional<FirstCopy> of(
+            TopicConfig topic, String scope, AppendRequest message, String offsetId) {
+        return at(offsetId, ruleOf(topic).within(scope), Content.of(message));
+    }
+
+    /** The record at the first of the offset ids, if it holds a whole batch of the same messages. */
+    public Optional<FirstCopy> ofWhole(
+            TopicConfig topic, BatchAppendRequest request, String offsetIds) {
+        TopicRule rule = ruleOf(topic);
+        return physicalOffset(offsetIds.split(",", 2)[0])
+                .flatMap(at -> firstCopies.matching(it -> holds(it, request, rule), rule, at));
+    }
+
+    private boolean holds(SourceRecord record, BatchAppendRequest request, TopicRule rule) {
+        ByteBuffer stored = record.body();
+        ByteBuffer sent = request.encoded();
+        var inStored = new BatchCursor();
+        inStored.rewind(stored);
+        for (cursor.rewind(sent); cursor.next(sent); ) {
+            if (!inStored.next(stored)
+                    || !rule.isRepeat(
+                            inStored.content(stored, record.sysFlag()),
+                            cursor.content(sent, request.sysFlag()))) {
+                return false;
+            }
+        }
+        return SysFlag.needsUnwrap(record.sysFlag())
+                && cursor.isAtEnd(sent)
+                && inStored.isAtEnd(stored);
     }
 
     /** The batch without new messages, if each repeats the record that the list names for it. */
@@ -46,7 +74,7 @@ public final class NamedCopies {
         for (String offsetId : offsetIds.split(",", -1)) {
             Optional<FirstCopy> first =
                     cursor.next(batch)
-                            ? at(offsetId, topic, cursor.content(batch, request.sysFlag()))
+                            ? at(offsetId, ruleOf(topic), cursor.content(batch, request.sysFlag()))
                             : Optional.empty();
             if (first.isEmpty()) {
                 return Optional.empty();
@@ -58,14 +86,19 @@ public final class NamedCopies {
                 : Optional.empty();
     }
 
-    private Optional<FirstCopy> at(String offsetId, TopicConfig topic, Content message) {
-        long physicalOffset;
+    private Optional<FirstCopy> at(String offsetId, TopicRule rule, Content message) {
+        return physicalOffset(offsetId).flatMap(at -> firstCopies.repeatedBy(message, rule, at));
+    }
+
+    private static TopicRule ruleOf(TopicConfig topic) {
+        return new TopicRule(topic, WINDOW_MILLIS, false, 0, "");
+    }
+
+    private static Optional<Long> physicalOffset(String offsetId) {
         try {
-            physicalOffset = MessageId.parse(offsetId).physicalOffset();
+            return Optional.of(MessageId.parse(offsetId).physicalOffset());
         } catch (MqException e) {
             return Optional.empty();
         }
-        return firstCopies.repeatedBy(
-                message, new TopicRule(topic, WINDOW_MILLIS, false, 0), physicalOffset);
     }
 }

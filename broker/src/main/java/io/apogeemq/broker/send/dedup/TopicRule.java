@@ -23,11 +23,20 @@ import java.nio.charset.StandardCharsets;
  *
  * @param config that the rule was read from
  * @param seed of the fingerprints; differs from topic to topic
+ * @param scope the queues besides its own that a message enters, joined by commas; a repeat enters the same
  */
-record TopicRule(TopicConfig config, long windowMillis, boolean isByKey, long seed) {
+record TopicRule(TopicConfig config, long windowMillis, boolean isByKey, long seed, String scope) {
     private static final byte[] KEYS = PropertyKeys.KEYS.getBytes(StandardCharsets.US_ASCII);
     private static final byte[] UNIQUE_KEY =
             PropertyKeys.UNIQUE_KEY.getBytes(StandardCharsets.US_ASCII);
+
+    /** The topic's rule for the messages of one scope. Hot: most have none. */
+    TopicRule within(String queues) {
+        return queues.isEmpty()
+                ? this
+                : new TopicRule(
+                        config, windowMillis, isByKey, Fingerprint.of(seed, queues), queues);
+    }
 
     String topic() {
         return config.topicName();

@@ -41,7 +41,8 @@ final class TopicRules {
                         topic,
                         wanted.get().window().toMillis(),
                         wanted.get().by() == Deduplication.By.KEY,
-                        Fingerprint.of(seed, topic.topicName()));
+                        Fingerprint.of(seed, topic.topicName()),
+                        "");
         longestWindowMillis.accumulateAndGet(rule.windowMillis(), Math::max);
         byTopic.put(topic.topicName(), rule);
         return rule;

@@ -10,6 +10,7 @@ import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
@@ -123,7 +124,7 @@ class InheritedRedriveTest {
                     Copy.of(letter, "T", 0)
                             .with(PropertyKeys.REDRIVEN_FROM, DEAD_LETTERS)
                             .with(PropertyKeys.REDRIVEN_MESSAGE_ID, letter.offsetId());
-            new MessageCopier(store, HOST, topic -> 1, topic -> false)
+            new MessageCopier(store, HOST, topic -> 1, topic -> QueueLayout.PLAIN)
                     .append(copy, new AppendReceipt());
         }
     }

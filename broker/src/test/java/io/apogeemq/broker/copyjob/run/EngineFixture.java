@@ -13,6 +13,7 @@ import io.apogeemq.broker.topic.SystemTopics;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.HostAddress;
 import java.nio.file.Path;
@@ -46,7 +47,8 @@ public final class EngineFixture {
                 new CopyEngine.Parts(
                         BROKER,
                         store,
-                        new MessageCopier(store, HOST, topics::queuesInUse, topic -> false),
+                        new MessageCopier(
+                                store, HOST, topics::queuesInUse, topic -> QueueLayout.PLAIN),
                         topics,
                         letters,
                         journal,

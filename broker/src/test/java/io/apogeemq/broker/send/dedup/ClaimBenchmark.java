@@ -116,7 +116,7 @@ public class ClaimBenchmark {
     @Benchmark
     public boolean off(Sender sender) {
         try (Claim claim = sender.claim) {
-            boolean deduplicates = claim.begin(PLAIN_TOPIC);
+            boolean deduplicates = claim.begin(PLAIN_TOPIC, "");
             claim.stored(sender.receipt);
             return deduplicates;
         }
@@ -126,7 +126,7 @@ public class ClaimBenchmark {
     public void single(Sender sender) {
         sender.nextId(sender.properties, sender.properties.limit());
         try (Claim claim = sender.claim) {
-            requireNew(claim.begin(DedupStore.TOPIC) && claim.tryTake(sender.message));
+            requireNew(claim.begin(DedupStore.TOPIC, "") && claim.tryTake(sender.message));
             claim.stored(sender.receipt);
         }
     }
@@ -139,7 +139,7 @@ public class ClaimBenchmark {
             sender.nextId(encoded, i * (encoded.limit() / BATCH) - 1);
         }
         try (Claim claim = sender.claim) {
-            requireNew(claim.begin(DedupStore.TOPIC) && claim.tryTake(sender.batch));
+            requireNew(claim.begin(DedupStore.TOPIC, "") && claim.tryTake(sender.batch));
             claim.stored(sender.appended);
         }
     }

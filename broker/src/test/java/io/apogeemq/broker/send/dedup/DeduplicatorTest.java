@@ -168,7 +168,7 @@ class DeduplicatorTest {
         AppendRequest message =
                 DedupStore.message(number % 5, "UNIQ_KEY=" + number, ByteBuffer.allocate(1));
         try (Claim claim = deduplicator.newClaim()) {
-            assertTrue(claim.begin(DedupStore.TOPIC));
+            assertTrue(claim.begin(DedupStore.TOPIC, ""));
             if (!claim.tryTake(message) && claim.takeUnlessRepeat(message).isPresent()) {
                 return false;
             }

@@ -21,6 +21,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
+import io.apogeemq.remoting.protocol.send.SendHints;
 import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -198,6 +200,49 @@ class RepeatedSendsTest {
         receipt(setTopic(broker, "%RETRY%CG", "+dedup.window=10m"));
 
         assertAllStored("%RETRY%CG", "UNIQ_KEY=a RETRY_TOPIC=T", "UNIQ_KEY=a RETRY_TOPIC=T");
+    }
+
+    @Test
+    void aMessageForAnotherLightQueueIsNoRepeat() {
+        for (String topic : List.of(BY_ID, BY_KEY)) {
+            String queue = " INNER_MULTI_DISPATCH=%LMQ%" + topic;
+            List<String> sends =
+                    Stream.of(queue + "a", queue + "b", "", " __LITE_TOPIC=a", " __LITE_TOPIC=b")
+                            .map(it -> "UNIQ_KEY=a KEYS=k" + it)
+                            .toList();
+            Supplier<List<String>> sendAll =
+                    () -> sends.stream().map(it -> send(topic, 0, it).get("msgId")).toList();
+            List<String> first = sendAll.get();
+
+            assertEquals(sends.size(), Set.copyOf(first).size());
+            assertEquals(first, sendAll.get());
+            broker.restart();
+            assertEquals(first, sendAll.get());
+        }
+    }
+
+    @Test
+    void anotherPriorityOrBuyerMakesAnotherMessage() {
+        assertAllStored(
+                BY_ID, "UNIQ_KEY=a _SYS_MSG_PRIORITY_=1", "UNIQ_KEY=a", "UNIQ_KEY=a BUYER_ID=b");
+    }
+
+    @Test
+    void aPackedBatchThatNamesItsFirstCopyIsStoredOnce() {
+        receipt(setTopic(broker, "P", "+queue.type=BatchCQ"));
+        Map<String, String> first = receipt(broker.call(batch("P", 1, "UNIQ_KEY=a", "UNIQ_KEY=b")));
+        var hints = new SendHints(3000, first.get("msgId"));
+
+        assertEquals(first, repeat(hints, "UNIQ_KEY=a", "UNIQ_KEY=b"));
+        assertEquals(first, repeat(hints, "UNIQ_KEY=a traceparent=2", "UNIQ_KEY=b"));
+        assertEquals("2", repeat(hints, "UNIQ_KEY=a", "UNIQ_KEY=c").get("queueOffset"));
+        assertEquals("4", repeat(hints, "UNIQ_KEY=a").get("queueOffset"));
+        assertEquals(
+                "5", repeat(hints, "UNIQ_KEY=a", "UNIQ_KEY=b", "UNIQ_KEY=c").get("queueOffset"));
+    }
+
+    private Map<String, String> repeat(SendHints hints, String... messages) {
+        return receipt(broker.call(batch("P", 1, messages).withMoreFields(hints)));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.common.group.GroupAttributes;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -55,6 +56,7 @@ public final class UpdateSubGroup {
 
     private static void run(Invocation call) {
         SubscriptionGroupConfig config = config(call.arguments());
+        GroupAttributes.warnings(config.attributes()).forEach(call::warn);
         Targets targets = Targets.of(call);
         targets.each(
                 address -> {

@@ -5,6 +5,7 @@ import io.apogeemq.admin.operation.GroupEdit;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.group.GroupAttributes;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.console.api.Doc;
@@ -22,6 +23,7 @@ import io.apogeemq.console.roster.Lineup;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -143,17 +145,17 @@ public final class GroupChanges {
 
     private Outcome save(Call call, Lineup masters, Edit edit) {
         Map<String, String> attributes = edit.settings().attributes().changes(call.ui());
-        return Changes.run(
+        Map<String, String> set = new HashMap<>(attributes);
+        set.values().removeIf(String::isEmpty);
+        return Changes.make(
                 call,
                 masters,
                 edit.partial(),
-                address ->
-                        GroupEdit.apply(
-                                admin,
-                                address,
-                                edit.group(),
-                                edit.settings()::applyTo,
-                                attributes));
+                address -> {
+                    GroupEdit.apply(
+                            admin, address, edit.group(), edit.settings()::applyTo, attributes);
+                    return String.join(" ", GroupAttributes.warnings(set));
+                });
     }
 
     private Outcome delete(Call call, Deletion wanted) {

@@ -7,6 +7,7 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.common.topic.TopicType;
 import io.apogeemq.console.api.Default;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.Range;
@@ -29,19 +30,12 @@ import java.util.OptionalLong;
 
 /** Creates and deletes topics. */
 public final class TopicChanges {
-    /** The values of the attribute {@code message.type}. */
-    public enum MessageType {
-        NORMAL,
-        FIFO,
-        DELAY,
-        TRANSACTION
-    }
 
     /** A topic to create on every master of a cluster. */
     public record Creation(
             @Required String topic,
             @Doc("On each broker") @Default("8") @Range(min = 1, max = 65_536) int queues,
-            Optional<MessageType> messageType,
+            Optional<TopicType> messageType,
             @Doc("Needed if there are several") String cluster,
             Attributes attributes) {
         public Creation {

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.protocol.send;
 
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.HeaderWriter;
@@ -64,5 +65,12 @@ public record SendMessageResponseHeader(
         }
         out.putUnlessEmpty("MSG_REGION", regionId);
         out.put("TRACE_ON", traceOn);
+    }
+
+    /** Adds what a client must know of the layout of its topic. */
+    public static void writeLayout(HeaderWriter out, QueueLayout layout) {
+        if (layout == QueueLayout.PACKED) {
+            out.put(PACKED, true);
+        }
     }
 }
