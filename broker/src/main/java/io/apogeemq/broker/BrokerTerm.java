@@ -207,7 +207,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new BudgetFeature(core);
             new ReconfigureFeature(host, follower, roles);
             new StatusFeature(core, delays, follower);
-            var lag = new LagFeature(core, delays, pops, lite);
+            var lag = new LagFeature(core, delays);
             var inspect = new InspectFeature(core, flow, pops, lag, letters);
 
             // Clients come last and leave first. Nothing below declares a request.

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -47,6 +48,11 @@ public final class LightQueueStore {
     /** As {@link MessageAppends#stage}; the message also gets the next offset of each light queue. */
     public void stage(AppendRequest request, LightTargets targets, AppendReceipt receipt) {
         appends.stage(request, targets, receipt);
+    }
+
+    /** Refuses the copies of jobs if the store would then have more light queues than this. */
+    public void limitCopies(IntSupplier maxQueues) {
+        appends.limitLightQueues(maxQueues);
     }
 
     public Optional<LightQueueState> find(String name) {

@@ -63,7 +63,7 @@ public final class BudgetFeature {
                                 groups.names().contains(group)
                                         || (GroupConfigs.isOfLightQueues(group)
                                                 && offsets.hasGroup(group)),
-                        topic -> isTopic(topic) || offsets.hasLightQueue(topic),
+                        topic -> isTopic(topic) || offsets.hasTopic(topic),
                         ofGroups);
     }
 

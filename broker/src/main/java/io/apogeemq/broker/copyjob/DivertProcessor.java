@@ -9,8 +9,9 @@ import io.apogeemq.broker.copyjob.run.JobProgress;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.offset.GroupReset;
 import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.offset.QueueStanding;
+import io.apogeemq.broker.offset.Reader;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
@@ -88,7 +89,7 @@ final class DivertProcessor implements RequestProcessor {
                         : backlog(order);
         rules.check(planned);
         checkGroups(order);
-        groups.configs().requireOffsetsIn(order.group(), order.topic());
+        readerOf(order).requireMovable();
         if (existing.isEmpty()) {
             check(order, planned);
         }
@@ -111,10 +112,9 @@ final class DivertProcessor implements RequestProcessor {
         for (int queueId = 0, queues = require(topic).readQueueNums();
                 queueId < queues;
                 queueId++) {
-            long end = store.maxOffset(topic, queueId);
-            long committed = offsets.committed().committed(order.group(), topic, queueId);
-            long from = Math.min(end, Math.max(committed, store.minOffset(topic, queueId)));
-            ranges.add(new CopyRange(queueId, from, topics.isMirror(topic) ? from : end));
+            QueueStanding at = readerOf(order).standing(queueId);
+            long from = at.within(at.firstOpen());
+            ranges.add(new CopyRange(queueId, from, topics.isMirror(topic) ? from : at.end()));
         }
         return new CopyOrder(
                 order.jobName(),
@@ -124,6 +124,10 @@ final class DivertProcessor implements RequestProcessor {
                 true,
                 ranges,
                 order.messagesPerSecond());
+    }
+
+    private Reader readerOf(DivertOrder order) {
+        return offsets.progress().of(order.group(), order.topic());
     }
 
     private TopicConfig require(String topic) {
@@ -186,7 +190,6 @@ final class DivertProcessor implements RequestProcessor {
         Map<Integer, Long> ends =
                 planned.ranges().stream()
                         .collect(Collectors.toMap(CopyRange::queueId, CopyRange::endOffset));
-        GroupReset reset = offsets.reset(order.group(), order.topic(), ends);
         engine.change(
                 () -> {
                     engine.claim(planned.name(), false, starter);
@@ -198,7 +201,7 @@ final class DivertProcessor implements RequestProcessor {
                                 : engine.starting(planned);
                     }
                     List<StateEntry> entries = new ArrayList<>(engine.starting(planned));
-                    entries.addAll(reset.entries());
+                    entries.addAll(readerOf(order).moveTo(ends));
                     placeTargetGroup(order);
                     return entries;
                 });

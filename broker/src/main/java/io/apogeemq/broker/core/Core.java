@@ -5,11 +5,11 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.metrics.counters.StatsFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.state.Holdings;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import java.util.Optional;
-import java.util.SortedSet;
 
 /**
  * The tables and counters that nearly every feature uses, and the host that runs it. A feature gets
@@ -30,11 +30,8 @@ public record Core(
         return state.holdings().in(tablesAndTopics);
     }
 
-    /** The groups that have offsets in a topic, or subscribe to it. */
-    public SortedSet<String> readersOf(String topic) {
-        SortedSet<String> names = offsets.committed().groupsOf(topic);
-        names.addAll(groups.consumers().groupsSubscribedTo(topic));
-        return names;
+    public Progress progress() {
+        return offsets.progress();
     }
 
     /** Only a master has one. */

@@ -163,18 +163,6 @@ public final class GroupConfigs implements StateTable {
         return config == null ? "" : LiteAttributes.boundTopic(config);
     }
 
-    /** @throws RequestRefused if the group reads the channels of the topic, so that its offsets in the queues mean nothing */
-    public void requireOffsetsIn(String group, String topic) {
-        if (!topic.isEmpty() && liteParentOf(group).equals(topic)) {
-            throw RequestRefused.invalid(
-                    "group '"
-                            + group
-                            + "' reads the lite topics of '"
-                            + topic
-                            + "', and has no offsets in its queues: to move it in a lite topic, subscribe with an offset option");
-        }
-    }
-
     public GroupCharges charges() {
         return charges;
     }

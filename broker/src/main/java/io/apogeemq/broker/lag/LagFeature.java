@@ -14,9 +14,7 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.delay.WaitingRetries;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.lite.LiteFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
-import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
@@ -37,7 +35,7 @@ public final class LagFeature {
 
     private final LagCalculator calculator;
 
-    public LagFeature(Core core, DelayFeature delays, PopFeature pops, LiteFeature lite) {
+    public LagFeature(Core core, DelayFeature delays) {
         FeatureHost host = core.host();
         OffsetFeature offsets = core.offsets();
         Optional<WaitingRetries> retries =
@@ -45,7 +43,7 @@ public final class LagFeature {
                         () -> new WaitingRetries(host.store(), delays.deliveries(), host.clock()));
         retries.ifPresent(it -> countWhileWatched(host, it));
 
-        calculator = new LagCalculator(core, pops, lite, retries);
+        calculator = new LagCalculator(core, retries);
         host.every(Pace.SAMPLE_INTERVAL, "pace", calculator::samplePaces, host.admin());
 
         var requests = new LagRequests(core, calculator);

@@ -4,7 +4,7 @@ import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.topic.LightTopics;
+import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.MessageQueue;
@@ -49,7 +49,8 @@ final class LagRequests {
     private final LagCalculator calculator;
     private final ConsumerOffsets offsets;
     private final TopicConfigs topics;
-    private final LightTopics light;
+    private final Core core;
+    private final Progress progress;
     private final BrokerStats stats;
     private final BrokerIdentity identity;
 
@@ -57,7 +58,8 @@ final class LagRequests {
         this.calculator = calculator;
         this.offsets = core.offsets().committed();
         this.topics = core.topics().configs();
-        this.light = core.topics().light();
+        this.core = core;
+        this.progress = core.progress();
         this.stats = core.stats().counters();
         this.identity = core.host().identity();
     }
@@ -94,7 +96,9 @@ final class LagRequests {
             return new TreeSet<>(List.of(asked.group()));
         }
         // Retries wait before their group has an offset in their topic.
-        return calculator.groupsOf(TopicName.isRetry(asked.topic()) ? "" : asked.topic());
+        return asked.topic().isEmpty() || TopicName.isRetry(asked.topic())
+                ? progress.groups()
+                : progress.readersOf(asked.topic());
     }
 
     private SortedSet<String> wantedTopics(GetLagRequestHeader asked, String group) {
@@ -116,7 +120,7 @@ final class LagRequests {
     private boolean isWorthListing(TopicLag row) {
         Lag lag = row.lag();
         return offsets.queueIdBound(row.group(), row.topic()) > 0
-                || calculator.readsChannels(row.group(), row.topic())
+                || progress.of(row.group(), row.topic()).isSummed()
                 || lag.behind() > 0
                 || lag.waitingRetries().orElse(1) > 0;
     }
@@ -128,22 +132,23 @@ final class LagRequests {
         SortedMap<MessageQueue, QueueProgress> table = new TreeMap<>();
         double consumeTps = 0;
         long answerBytes = 0;
-        for (TopicConfig topic : withLightQueue(header.topic(), wantedTopics(header))) {
+        for (TopicConfig topic : wantedTopics(header)) {
             answerBytes = withRowsOf(topic, answerBytes);
-            table.putAll(progress(topic, calculator.queues(group, topic)));
+            table.putAll(statistics(group, topic));
             consumeTps += stats.consumeRate(group, topic.topicName());
         }
         reply.succeedWith(new ConsumeStats(table, consumeTps));
     }
 
-    private Collection<String> wantedTopics(GetConsumeStatsRequestHeader header) {
+    /** A name without settings of its own is only shown if it is asked for: a group may have a million. */
+    private List<TopicConfig> wantedTopics(GetConsumeStatsRequestHeader header) {
         if (!header.topic().isEmpty()) {
-            return List.of(header.topic());
+            return core.topics().findReadable(header.topic()).stream().toList();
         }
-        if (!header.topicList().isEmpty()) {
-            return List.of(header.topicList().split(";"));
-        }
-        return calculator.topicsOf(header.consumerGroup());
+        return existing(
+                header.topicList().isEmpty()
+                        ? calculator.topicsOf(header.consumerGroup())
+                        : List.of(header.topicList().split(";")));
     }
 
     /** Handles GET_BROKER_CONSUME_STATS: all groups with offsets. */
@@ -153,15 +158,15 @@ final class LagRequests {
         Map<String, List<ConsumeStats>> byGroup = new TreeMap<>();
         List<Lag> sums = new ArrayList<>();
         long answerBytes = 0;
-        for (String group : offsets.groups()) {
-            for (TopicConfig topic : existing(offsets.topicsOf(group))) {
+        for (String group : progress.groups()) {
+            for (TopicConfig topic : existing(progress.topicsOf(group))) {
                 if (topic.order() || !onlyOrdered) {
                     answerBytes = withRowsOf(topic, answerBytes);
-                    List<QueueLag> queues = calculator.queues(group, topic);
+                    var queues = statistics(group, topic);
                     double tps = stats.consumeRate(group, topic.topicName());
                     byGroup.computeIfAbsent(group, name -> new ArrayList<>())
-                            .add(new ConsumeStats(progress(topic, queues), tps));
-                    sums.add(Lag.sum(queues.stream().map(QueueLag::lag)));
+                            .add(new ConsumeStats(queues, tps));
+                    sums.add(Lag.sum(countsOf(group, topic).lags().stream().map(QueueLag::lag)));
                 }
             }
         }
@@ -169,11 +174,6 @@ final class LagRequests {
         reply.succeedWith(
                 new BrokerConsumeStats(
                         identity.address(), total.behind(), total.inFlight(), byGroup));
-    }
-
-    /** A group may have a million light queues, so one is only shown if it is asked for. */
-    private List<TopicConfig> withLightQueue(String asked, Collection<String> names) {
-        return light.isLight(asked) ? light.find(asked).stream().toList() : existing(names);
     }
 
     private List<TopicConfig> existing(Collection<String> names) {
@@ -195,14 +195,19 @@ final class LagRequests {
         return sum;
     }
 
-    private SortedMap<MessageQueue, QueueProgress> progress(
-            TopicConfig topic, List<QueueLag> queues) {
+    private SortedMap<MessageQueue, QueueProgress> statistics(String group, TopicConfig topic) {
+        QueueCounts counts = countsOf(group, topic);
         SortedMap<MessageQueue, QueueProgress> table = new TreeMap<>();
-        for (QueueLag queue : queues) {
+        for (int id = 0; id < counts.queues(); id++) {
             table.put(
-                    new MessageQueue(topic.topicName(), identity.brokerName(), queue.queueId()),
-                    queue.progress());
+                    new MessageQueue(topic.topicName(), identity.brokerName(), id),
+                    counts.statistics(id));
         }
         return table;
+    }
+
+    /** By the offsets alone, whatever the group's filter wants. */
+    private QueueCounts countsOf(String group, TopicConfig topic) {
+        return new QueueCounts(core, group, topic, WantedMessages.Counter.ALL);
     }
 }

@@ -6,7 +6,6 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.feature.Roles;
 import io.apogeemq.broker.feature.RunsOn;
-import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.state.Holdings;
 import io.apogeemq.broker.state.StateJournal;
@@ -32,21 +31,23 @@ public final class LiteFeature {
 
     private final FeatureHost host;
     private final TopicConfigs topics;
-    private final GroupConfigs settings;
+    private final LightProgress progress;
     private final Optional<LiteGroups> groups;
 
     public LiteFeature(Core core, PullFeature pulls) {
         host = core.host();
         topics = core.topics().configs();
-        settings = core.groups().configs();
         StateJournal journal = core.state().journal();
         CursorTable table = CURSORS.in(host, () -> journal.open(new CursorTable(journal)));
         groups = host.onMaster(() -> lead(new LiteGroups(core, table, pulls.longPolls())));
+        progress = new LightProgress(core, groups);
+        core.progress().add(progress);
 
         // The settings are attributes of topics and groups, and travel with those.
         core.holds(table.name())
-                .readers(this::boundTo)
+                .work(scope -> Stream.of(queues(scope)))
                 .work(this::work)
+                .deletedWithTopic(progress::removals)
                 .deletedWithTopic(
                         topic ->
                                 table.keys().stream().anyMatch(it -> it.topic().equals(topic))
@@ -111,24 +112,6 @@ public final class LiteFeature {
         return groups.stream().flatMap(it -> it.all().stream());
     }
 
-    /** The group in the channels of its parent; empty if it is not bound to that topic, or has read none of them. */
-    public Optional<LiteGroup> reading(String group, String topic) {
-        return reading(group).filter(it -> it.topic().equals(topic));
-    }
-
-    /** The same in whichever topic it is bound to. */
-    public Optional<LiteGroup> reading(String group) {
-        String topic = settings.liteParentOf(group);
-        return topic.isEmpty() ? Optional.empty() : groups.map(it -> it.findOrNull(group, topic));
-    }
-
-    /** The groups that read channels of a topic; of any topic if its name is empty. */
-    public List<String> readersOf(String topic) {
-        return all().filter(it -> topic.isEmpty() || it.topic().equals(topic))
-                .map(LiteGroup::group)
-                .toList();
-    }
-
     /** Hot: topics without channels pay for one comparison. */
     public void onArrival(String queue, long queueOffset) {
         if (LightQueueName.isLight(queue) && groups.isPresent()) {
@@ -174,17 +157,6 @@ public final class LiteFeature {
         }
     }
 
-    /** Also those that have never read here: a new broker of the topic must know them before it gets a message. */
-    private List<String> boundTo(String topic) {
-        if (topics.find(topic).filter(LiteAttributes::isLite).isEmpty()) {
-            return List.of();
-        }
-        return settings.names().stream()
-                .filter(it -> settings.liteParentOf(it).equals(topic))
-                .sorted()
-                .toList();
-    }
-
     /** Channels and their offsets are not copied to another broker, so their messages must be consumed here. */
     private Stream<Work> work(Holdings.Scope scope) {
         if (host.store().lightQueues().count() == 0) {
@@ -198,14 +170,14 @@ public final class LiteFeature {
                 .flatMap(
                         topic -> {
                             int channels = host.store().lightQueues().count(topic);
-                            return boundTo(topic).stream()
+                            return progress.readersOf(topic)
                                     .map(group -> unconsumed(group, topic, channels));
                         });
     }
 
     private Work unconsumed(String group, String topic, int channels) {
         String where = " lite topics of '" + topic + "'";
-        Optional<LiteGroup> reader = reading(group, topic);
+        Optional<LiteGroup> reader = progress.reading(group);
         if (reader.isEmpty() || !reader.get().knowsItsChannels()) {
             return Work.of(
                     Work.Fate.AWAITED,
@@ -218,5 +190,22 @@ public final class LiteFeature {
                 Work.Fate.AWAITED,
                 open,
                 "group '" + group + "' has " + open + " messages to consume in" + where);
+    }
+
+    /** Copies enter light queues in another order and with other offsets, so the groups' offsets can't be translated. */
+    private Work queues(Holdings.Scope scope) {
+        LightQueueStore queues = host.store().lightQueues();
+        int count = scope.isAll() ? queues.count() : queues.count(scope.topic());
+        return scope.isAll()
+                ? Work.of(
+                        Work.Fate.LEFT,
+                        count,
+                        count
+                                + " light queues or lite topics, which can only be read on this broker")
+                : Work.of(
+                        Work.Fate.LOST,
+                        count,
+                        "the offsets and the order in %d light queues, which the target would build anew from this topic's messages"
+                                .formatted(count));
     }
 }

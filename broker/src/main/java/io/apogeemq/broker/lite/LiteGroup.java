@@ -1,5 +1,7 @@
 package io.apogeemq.broker.lite;
 
+import io.apogeemq.broker.offset.OpenMessages;
+import io.apogeemq.broker.offset.QueueStanding;
 import io.apogeemq.broker.pull.LongPollTable;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
@@ -45,7 +47,13 @@ public final class LiteGroup {
      * @param epoch changes when the offsets move for another reason than consumption
      */
     public record Sums(
-            long committed, long end, long inFlight, Map<String, Long> oldest, long epoch) {}
+            long committed, long end, long inFlight, Map<String, Long> oldest, long epoch) {
+
+        QueueStanding standing() {
+            var open = new OpenMessages(committed + inFlight, (int) inFlight, 0, 0, committed);
+            return new QueueStanding(committed, 0, end, Optional.of(open));
+        }
+    }
 
     private static final int SAMPLED_FOR_AGE = 8;
 
@@ -162,7 +170,7 @@ public final class LiteGroup {
             searches++;
         }
         try {
-            search();
+            var unused = channels(parts.store, key.topic()).allMatch(this::addIfMissing);
         } finally {
             synchronized (this) {
                 searches--;
@@ -175,21 +183,17 @@ public final class LiteGroup {
         return !lacksChannels && searches == 0;
     }
 
-    private void search() {
-        String prefix = LightQueueName.ofChannel(key.topic(), "");
-        List<LightQueueState> page =
-                parts.store.lightQueues().list(prefix, "", ListLiteTopicsHeader.MAX_LIMIT);
-        while (!page.isEmpty()
-                && page.stream()
-                        .allMatch(it -> addIfMissing(it.name().substring(prefix.length())))) {
-            page =
-                    parts.store
-                            .lightQueues()
-                            .list(
-                                    prefix,
-                                    page.get(page.size() - 1).name(),
-                                    ListLiteTopicsHeader.MAX_LIMIT);
-        }
+    /** The names of all channels of a topic, read page by page. */
+    static Stream<String> channels(MessageStore store, String topic) {
+        String prefix = LightQueueName.ofChannel(topic, "");
+        Function<String, List<LightQueueState>> after =
+                name -> store.lightQueues().list(prefix, name, ListLiteTopicsHeader.MAX_LIMIT);
+        return Stream.iterate(
+                        after.apply(""),
+                        page -> !page.isEmpty(),
+                        page -> after.apply(page.get(page.size() - 1).name()))
+                .flatMap(List::stream)
+                .map(it -> it.name().substring(prefix.length()));
     }
 
     /** False if the search must end. */
@@ -279,6 +283,16 @@ public final class LiteGroup {
         // The channel may have expired since the offset was chosen.
         move(cursor, Math.min(offset, parts.store.maxOffset(queueOf(cursor), 0)));
         offer(cursor);
+    }
+
+    void moveTo(String channel, long offset) {
+        List<OpenLeases> ended = new ArrayList<>(1);
+        synchronized (this) {
+            Cursor cursor = findOrAdd(channel);
+            reset(cursor, offset, ended);
+            forgetIfUnused(cursor);
+        }
+        ended.forEach(OpenLeases::close);
     }
 
     /** Sets {@link Cursor#asOf}. The end of the log won't do: the next channel of the name may be there, not yet dispatched. */

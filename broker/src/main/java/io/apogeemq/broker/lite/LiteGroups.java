@@ -64,7 +64,7 @@ public final class LiteGroups {
 
     /** Apache's broker keeps the offsets of lite groups among all others. They are taken once, by a group without cursors. */
     private void adoptOffsetsOfApache() {
-        if (plainOffsets.lightQueues().findAny().isEmpty()) {
+        if (plainOffsets.topics().noneMatch(LightQueueName::isLight)) {
             return;
         }
         Set<CursorTable.Key> known = Set.copyOf(parts.table().keys());
@@ -98,6 +98,19 @@ public final class LiteGroups {
         LiteGroup group = found != null ? found : add(key, reply.account().user());
         configure(group, config, reply.account().user());
         return group;
+    }
+
+    /** Moves a group in a channel for an operator, and records that. */
+    void move(String groupName, String topic, String channel, long offset) {
+        LiteGroup group = findOrNull(groupName, topic);
+        if (group == null) {
+            SubscriptionGroupConfig config = requireBound(groupName, topic);
+            Account server = host.machine().budget().own();
+            group = add(new CursorTable.Key(topic, groupName), server);
+            configure(group, config, server);
+        }
+        group.moveTo(channel, offset);
+        record();
     }
 
     SubscriptionGroupConfig requireBound(String group, String topic) {

@@ -229,14 +229,14 @@ public final class ConsumerOffsets implements CommittedOffsets {
         }
     }
 
-    /** Whether a group may have an offset in this light queue. */
-    public boolean hasLightQueue(String name) {
-        return LightQueueName.isLight(name) && knownTopics.contains(name);
+    /** Whether a group may have an offset under this name. */
+    public boolean hasTopic(String name) {
+        return knownTopics.contains(name);
     }
 
-    /** The light queues in which a group may have an offset. */
-    public Stream<String> lightQueues() {
-        return knownTopics.stream().filter(LightQueueName::isLight);
+    /** The names under which a group may have an offset. */
+    public Stream<String> topics() {
+        return knownTopics.stream();
     }
 
     /** Removes deleted topics, in one pass over the groups. */

@@ -33,27 +33,19 @@ import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.feature.Roles;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupFeature;
-import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
-import io.apogeemq.broker.topic.LightTopics;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.group.GroupName;
-import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.protocol.copyjob.CopyRange;
-import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.MessageStore;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
 /** How far each group has consumed. */
 public final class OffsetFeature {
@@ -62,6 +54,7 @@ public final class OffsetFeature {
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
 
     private final ConsumerOffsets committed;
+    private final Progress progress;
     private final OffsetTable table;
     private final LogTruncation truncation;
     private final ClientOffsets clients;
@@ -80,6 +73,7 @@ public final class OffsetFeature {
         committed = COMMITTED.in(host, () -> new ConsumerOffsets(store::nextOffset));
         table = TABLE.in(host, () -> openTable(host, state.journal(), topics, groups));
         consumers = groups.consumers();
+        progress = new Progress(committed, consumers, store);
         truncation = openTruncation(host, takeover, topics);
 
         host.every(EXPIRY_INTERVAL, "truncation-expiry", truncation::expire);
@@ -118,7 +112,7 @@ public final class OffsetFeature {
                 ANY_ROLE);
         state.holdings()
                 .in(table.name())
-                .deletedWithTopic(topic -> removals(topic, topics.light()))
+                .deletedWithTopic(topic -> List.of(OffsetRow.removalOfTopic(topic)))
                 .deletedWithGroup(
                         (group, withOffsets) ->
                                 withOffsets ? List.of(OffsetRow.removalOfGroup(group)) : List.of());
@@ -126,35 +120,23 @@ public final class OffsetFeature {
         serveResets(host, state, topics, groups);
     }
 
-    /** The offsets in a topic and in its light queues. */
-    private List<StateEntry> removals(String topic, LightTopics light) {
-        return Stream.concat(
-                        Stream.of(topic),
-                        committed
-                                .lightQueues()
-                                .filter(it -> light.parentOf(it).equals(topic))
-                                .sorted())
-                .map(OffsetRow::removalOfTopic)
-                .toList();
-    }
-
     private void serveProgress(FeatureHost host, TopicFeature topics) {
-        var progress = new ProgressAdmin(consumers, committed, host.identity());
+        var readers = new ProgressAdmin(consumers, progress, host.identity());
         host.serve(
                 QUERY_TOPIC_CONSUME_BY_WHO,
-                progress::groupsOfTopic,
+                readers::groupsOfTopic,
                 Permission.topic(SUB, GET),
                 ADMIN,
                 ANY_ROLE);
         host.serve(
                 QUERY_TOPICS_BY_CONSUMER,
-                progress::topicsOfGroup,
+                readers::topicsOfGroup,
                 Permission.group("group", SUB, GET),
                 ADMIN,
                 ANY_ROLE);
         host.serve(
                 QUERY_SUBSCRIPTION_BY_CONSUMER,
-                progress::subscription,
+                readers::subscription,
                 Permission.group("group", SUB, GET),
                 ADMIN,
                 ANY_ROLE);
@@ -168,8 +150,7 @@ public final class OffsetFeature {
 
     private void serveResets(
             FeatureHost host, StateFeature state, TopicFeature topics, GroupFeature groups) {
-        var reset =
-                new OffsetReset(host, state, groups, committed, topics.configs(), this::wakePulls);
+        var reset = new OffsetReset(host, state, groups, this, topics.light()::findStored);
         Permission toMove =
                 Permission.group("group", UPDATE).and(Permission.topic(SUB, GET, UPDATE));
         host.serve(INVOKE_BROKER_TO_RESET_OFFSET, reset::reset, toMove, ADMIN, MASTER);
@@ -197,7 +178,7 @@ public final class OffsetFeature {
         afterReset = wakePulls;
     }
 
-    /** Call after a {@link #reset} is applied. */
+    /** Call after a {@link Reader#moveTo} is applied. */
     public void wakePulls(String group, String topic) {
         afterReset.accept(group, topic);
     }
@@ -226,7 +207,7 @@ public final class OffsetFeature {
     /** The progress in a topic shows its size and times, even if the group has nothing to do with it. */
     public void requireProgress(Rights rights, String group, List<String> topics) {
         rights.requireGroup(group, List.of(SUB, GET));
-        Set<String> consumed = committed.topicsOf(group);
+        Set<String> consumed = progress.topicsOf(group);
         for (String topic : topics) {
             if (!topic.isEmpty()
                     && !consumed.contains(topic)
@@ -236,29 +217,12 @@ public final class OffsetFeature {
         }
     }
 
-    /** The part of each queue that a group has yet to consume; all of a queue without an offset. */
-    public List<CopyRange> unread(String group, TopicConfig config, MessageReads store) {
-        String topic = config.topicName();
-        List<CopyRange> ranges = new ArrayList<>();
-        for (int id = 0; id < Math.max(config.readQueueNums(), config.writeQueueNums()); id++) {
-            long end = store.nextOffset(topic, id);
-            long from = Math.max(store.countFrom(topic, id), committed.committed(group, topic, id));
-            ranges.add(new CopyRange(id, Math.min(from, end), end));
-        }
-        return ranges;
+    public Progress progress() {
+        return progress;
     }
 
     public OffsetTable table() {
         return table;
-    }
-
-    /**
-     * Prepares a reset, and changes nothing yet.
-     *
-     * @param targets the new offsets by queue id, none beyond the end of its queue
-     */
-    public GroupReset reset(String group, String topic, Map<Integer, Long> targets) {
-        return new GroupReset(committed, consumers, group, topic, targets);
     }
 
     /** Redirects consumers that have read more than this log has. */

@@ -8,16 +8,20 @@ import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.state.Confirmations;
+import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
-import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.FrameDecoder;
+import io.apogeemq.remoting.command.LanguageCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.admin.ResetOffsetBody;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.admin.SkipMessageRequestHeader;
 import io.apogeemq.remoting.protocol.lag.CloneGroupOffsetRequestHeader;
@@ -29,9 +33,12 @@ import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.TimeBoundary;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,21 +63,21 @@ public final class OffsetReset {
     private final StateJournal journal;
     private final Confirmations confirmations;
     private final GroupConfigs groups;
-    private final TopicConfigs topics;
+    private final Progress progress;
+    private final Function<String, Optional<TopicConfig>> topics;
     private final MessageReads store;
     private final String brokerName;
     private final ConsumerGroups consumers;
     private final BiConsumer<String, String> wakePulls;
 
-    /** @param wakePulls ends the waiting pulls of a group in a topic */
-    public OffsetReset(
+    OffsetReset(
             FeatureHost host,
             StateFeature state,
             GroupFeature groups,
-            ConsumerOffsets offsets,
-            TopicConfigs topics,
-            BiConsumer<String, String> wakePulls) {
-        this.offsets = requireNonNull(offsets, "offsets");
+            OffsetFeature offsets,
+            Function<String, Optional<TopicConfig>> topics) {
+        this.offsets = offsets.committed();
+        this.progress = offsets.progress();
         this.journal = state.journal();
         this.confirmations = state.confirmations();
         this.groups = groups.configs();
@@ -78,7 +85,7 @@ public final class OffsetReset {
         this.store = host.store();
         this.brokerName = host.identity().brokerName();
         this.consumers = groups.consumers();
-        this.wakePulls = requireNonNull(wakePulls, "wakePulls");
+        this.wakePulls = offsets::wakePulls;
     }
 
     public void reset(RemotingCommand request, Reply reply) {
@@ -108,7 +115,7 @@ public final class OffsetReset {
         var header = ResetOffsetRequestHeader.read(request.fields());
         TopicConfig topic = requireTopic(header.topic());
         requireGroup(header.group());
-        groups.requireOffsetsIn(header.group(), header.topic());
+        progress.of(header.group(), header.topic()).requireMovable();
         ResetPlan plan = newPlan(header.group());
         boolean maySkip =
                 header.force() || (header.queueId() != ALL_QUEUES && header.offset() >= 0);
@@ -181,10 +188,16 @@ public final class OffsetReset {
         ResetPlan plan = newPlan(header.destGroup());
         for (TopicConfig topic : clonedTopics(header)) {
             String name = topic.topicName();
+            Reader reader = progress.of(header.srcGroup(), name);
+            reader.requireMovable();
+            progress.of(header.destGroup(), name).requireMovable();
             for (int queueId = 0; OffsetProcessor.hasQueue(topic, queueId); queueId++) {
-                var source = QueueStanding.of(offsets, store, header.srcGroup(), name, queueId);
+                var source = reader.standing(queueId);
                 if (source.hasOffset()) {
-                    plan.move(new MessageQueue(name, brokerName, queueId), source.next(), true);
+                    plan.move(
+                            new MessageQueue(name, brokerName, queueId),
+                            source.within(source.firstOpen()),
+                            true);
                 }
             }
         }
@@ -216,19 +229,24 @@ public final class OffsetReset {
         }
         ConsumerGroup source = consumers.find(header.srcGroup());
         boolean takesAll = header.offline() || source.subscriptions().isEmpty();
-        return offsets.topicsOf(header.srcGroup()).stream()
+        return progress.topicsOf(header.srcGroup()).stream()
                 .filter(topic -> !TopicName.isRetry(topic)) // no other group reads it
                 .filter(topic -> takesAll || source.subscriptionOrNull(topic) != null)
-                .flatMap(topic -> topics.find(topic).stream())
+                .flatMap(topic -> topics.apply(topic).stream())
                 .toList();
     }
 
     private ResetPlan newPlan(String group) {
-        return new ResetPlan(offsets, store, group, consumers.find(group).isBroadcasting());
+        return new ResetPlan(progress, group, consumers.find(group).isBroadcasting());
     }
 
     private TopicConfig requireTopic(String topic) {
-        return topics.require(topic, "Topic %s not exist!");
+        return topics.apply(topic)
+                .orElseThrow(
+                        () ->
+                                new RequestRefused(
+                                        ResponseCode.TOPIC_NOT_EXIST,
+                                        "Topic " + topic + " not exist!"));
     }
 
     private void requireGroup(String group) {
@@ -253,29 +271,12 @@ public final class OffsetReset {
                                     groups.charges()
                                             .pulling(plan.group(), requireTopic(topic), reply));
         }
-        List<GroupReset> resets = new ArrayList<>();
-        plan.targets()
-                .forEach(
-                        (topic, targets) ->
-                                resets.add(
-                                        new GroupReset(
-                                                offsets, consumers, plan.group(), topic, targets)));
         confirmations.requireReplicas();
-        journal.change(
-                () -> {
-                    // Planning reads the disk, outside the lock: either may have been deleted
-                    // since.
-                    requireGroup(plan.group());
-                    plan.targets().keySet().forEach(this::requireTopic);
-                    if (ifAt != ANYWHERE) {
-                        plan.moves().forEach(move -> requireAt(plan.group(), move, ifAt));
-                    }
-                    return resets.stream().flatMap(reset -> reset.entries().stream()).toList();
-                });
+        journal.change(() -> entriesFor(plan, ifAt));
         if (ifAt != ANYWHERE) {
-            resets.forEach(reset -> reset.tellPushConsumers(brokerName));
+            plan.moves().forEach(move -> tellPushConsumers(plan.group(), move));
         }
-        resets.forEach(reset -> reset.redirectConsumers(wakePulls));
+        plan.targets().forEach((topic, targets) -> redirect(plan.group(), topic, targets));
         log.info(
                 "offsets reset by an administrator group={} peer={} offsets={}",
                 plan.group(),
@@ -284,9 +285,54 @@ public final class OffsetReset {
         Confirmations.answer(confirmations.confirm(), reply, answer);
     }
 
+    private List<StateEntry> entriesFor(ResetPlan plan, long ifAt) {
+        // Planning reads the disk, outside the lock: either may have been deleted since.
+        requireGroup(plan.group());
+        plan.targets().keySet().forEach(this::requireTopic);
+        if (ifAt != ANYWHERE) {
+            plan.moves().forEach(move -> requireAt(plan.group(), move, ifAt));
+        }
+        List<StateEntry> entries = new ArrayList<>();
+        for (var topic : plan.targets().entrySet()) {
+            Reader reader = progress.of(plan.group(), topic.getKey());
+            Map<Integer, Long> targets = topic.getValue();
+            entries.addAll(ifAt == ANYWHERE ? reader.moveTo(targets) : reader.skipTo(targets));
+        }
+        return entries;
+    }
+
+    /** A consumer that is stuck fills its buffer and stops pulling, so no answer to a pull would reach it. */
+    private void tellPushConsumers(String name, OffsetMove move) {
+        ConsumerGroup group = consumers.find(name);
+        if (group.consumeType() != ConsumeType.CONSUME_PASSIVELY) {
+            return;
+        }
+        var header = new ResetOffsetRequestHeader(move.queue().topic(), name, -1, -1, -1, true);
+        byte[] body =
+                new ResetOffsetBody(new TreeMap<>(Map.of(move.queue(), move.offset()))).toJson();
+        for (var member : group.members()) {
+            if (member.language() != LanguageCode.CPP) { // it expects another form
+                member.connection()
+                        .oneway(
+                                RemotingCommand.request(
+                                        RequestCode.RESET_CONSUMER_CLIENT_OFFSET, header, body));
+            }
+        }
+    }
+
+    /** Makes connected consumers follow at once. */
+    private void redirect(String name, String topic, Map<Integer, Long> targets) {
+        ConsumerGroup group = consumers.find(name);
+        if (group.isBroadcasting()) {
+            targets.forEach(
+                    (id, offset) -> offsets.reset(name, topic, id, offset, group.members()));
+        }
+        wakePulls.accept(name, topic);
+    }
+
     private void requireAt(String group, OffsetMove move, long wanted) {
         MessageQueue queue = move.queue();
-        long next = QueueStanding.of(offsets, store, group, queue.topic(), queue.queueId()).next();
+        long next = progress.of(group, queue.topic()).standing(queue.queueId()).next();
         if (next != wanted) {
             throw new RequestRefused(
                     ResponseCode.ILLEGAL_OPERATION,

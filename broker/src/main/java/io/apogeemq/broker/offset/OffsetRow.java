@@ -34,7 +34,7 @@ public record OffsetRow(String topic, String group, List<Cell> cells) {
         return new OffsetRow("", group, List.of()).toEntry();
     }
 
-    static StateEntry removalOfTopic(String topic) {
+    public static StateEntry removalOfTopic(String topic) {
         return new OffsetRow(topic, "", List.of()).toEntry();
     }
 

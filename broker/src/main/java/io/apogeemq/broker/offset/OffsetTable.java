@@ -141,7 +141,7 @@ public final class OffsetTable implements StateTable {
 
     /** A light queue is deleted, and would begin again at 0. Does not block. */
     void onQueueDeleted(String lightQueue) {
-        if (offsets.hasLightQueue(lightQueue)) {
+        if (offsets.hasTopic(lightQueue)) {
             deletedQueues.add(lightQueue);
         }
     }

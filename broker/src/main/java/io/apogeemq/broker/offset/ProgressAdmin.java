@@ -24,27 +24,25 @@ import java.util.SortedSet;
  */
 final class ProgressAdmin {
     private final ConsumerGroups consumers;
-    private final ConsumerOffsets offsets;
+    private final Progress progress;
     private final BrokerIdentity identity;
 
-    ProgressAdmin(ConsumerGroups consumers, ConsumerOffsets offsets, BrokerIdentity identity) {
+    ProgressAdmin(ConsumerGroups consumers, Progress progress, BrokerIdentity identity) {
         this.consumers = requireNonNull(consumers, "consumers");
-        this.offsets = requireNonNull(offsets, "offsets");
+        this.progress = requireNonNull(progress, "progress");
         this.identity = requireNonNull(identity, "identity");
     }
 
-    /** Handles QUERY_TOPIC_CONSUME_BY_WHO (300): connected groups, and those with offsets. */
+    /** Handles QUERY_TOPIC_CONSUME_BY_WHO (300). */
     void groupsOfTopic(RemotingCommand request, Reply reply) {
         String topic = request.fields().as(TopicHeader.class).topic();
-        SortedSet<String> groups = consumers.groupsSubscribedTo(topic);
-        groups.addAll(offsets.groupsOf(topic));
-        reply.succeedWith(new GroupList(List.copyOf(groups)));
+        reply.succeedWith(new GroupList(List.copyOf(progress.readersOf(topic))));
     }
 
     /** Handles QUERY_TOPICS_BY_CONSUMER (343). */
     void topicsOfGroup(RemotingCommand request, Reply reply) {
         String group = request.fields().as(GroupHeader.class).group();
-        SortedSet<String> found = offsets.topicsOf(group);
+        SortedSet<String> found = progress.topicsOf(group);
         found.addAll(consumers.find(group).subscriptions().keySet());
         reply.succeedWith(new TopicList(List.copyOf(found), identity.address()));
     }

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.offset;
 
 import io.apogeemq.store.MessageReads;
+import java.util.Optional;
 
 /**
  * Where a group stands among the messages that a queue has now. Lag and resets both count from here.
@@ -8,16 +9,25 @@ import io.apogeemq.store.MessageReads;
  * @param committed as recorded, perhaps outside the queue; or {@link ConsumerOffsets#NO_OFFSET}
  * @param begin of the queue
  * @param end of the queue, as consumers see it
+ * @param open empty if the group has no leases
  */
-public record QueueStanding(long committed, long begin, long end) {
+public record QueueStanding(long committed, long begin, long end, Optional<OpenMessages> open) {
 
-    /** Reads the offset before the end, which only grows. */
-    public static QueueStanding of(
-            ConsumerOffsets offsets, MessageReads store, String group, String topic, int queueId) {
-        long committed = offsets.committed(group, topic, queueId);
+    /** The offset is read before the end, which only grows. */
+    public static QueueStanding of(long committed, MessageReads store, String topic, int queueId) {
         long begin = store.minOffset(topic, queueId);
-        return new QueueStanding(
-                committed, begin, Math.max(begin, store.maxOffset(topic, queueId)));
+        long end = Math.max(begin, store.maxOffset(topic, queueId));
+        return new QueueStanding(committed, begin, end, Optional.empty());
+    }
+
+    /** The committed offset, or a lease below it, which a switch from pop to pull leaves. */
+    public long firstOpen() {
+        return open.map(it -> Math.min(it.oldest(), committed)).orElse(committed);
+    }
+
+    /** Whether the group has consumed here, and has messages left. */
+    public boolean isBehind() {
+        return hasOffset() && next() < end;
     }
 
     public boolean hasOffset() {

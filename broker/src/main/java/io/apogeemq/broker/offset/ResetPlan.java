@@ -2,7 +2,6 @@ package io.apogeemq.broker.offset;
 
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.lag.OffsetMove;
-import io.apogeemq.store.MessageReads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,16 +16,14 @@ import java.util.TreeMap;
  * <p>Threads: confined to the request.
  */
 final class ResetPlan {
-    private final ConsumerOffsets offsets;
-    private final MessageReads store;
+    private final Progress progress;
     private final String group;
     private final boolean isBroadcasting;
     private final List<OffsetMove> moves = new ArrayList<>();
     private final SortedMap<String, Map<Integer, Long>> targets = new TreeMap<>();
 
-    ResetPlan(ConsumerOffsets offsets, MessageReads store, String group, boolean isBroadcasting) {
-        this.offsets = offsets;
-        this.store = store;
+    ResetPlan(Progress progress, String group, boolean isBroadcasting) {
+        this.progress = progress;
         this.group = group;
         this.isBroadcasting = isBroadcasting;
     }
@@ -38,7 +35,7 @@ final class ResetPlan {
             setTarget(queue, target);
             return;
         }
-        var now = QueueStanding.of(offsets, store, group, queue.topic(), queue.queueId());
+        var now = progress.of(group, queue.topic()).standing(queue.queueId());
         boolean stays = !maySkip && now.hasOffset() && target > now.committed();
         long distance = stays ? 0 : target - now.next();
         moves.add(

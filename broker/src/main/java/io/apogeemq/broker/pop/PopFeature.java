@@ -40,16 +40,19 @@ import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.pop.BatchAckBody;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.server.RequestProcessor;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Leases messages to consumers that pop. A slave only keeps the table. */
@@ -140,6 +143,8 @@ public final class PopFeature {
         clock = host.clock();
         serving = host.onMaster(() -> lead(core, delays, flow, pulls, lite.groups().orElseThrow()));
         core.stats().addStatusRows(this::statusRows);
+        core.progress()
+                .add((group, topic) -> Optional.of(new LeaseReader(core, this, group, topic)));
 
         var receipts =
                 new ReceiptProcessor(core, popped, serving.map(Serving::channels).orElse(null));
@@ -147,12 +152,7 @@ public final class PopFeature {
         // Leases end with their topic or group, and the committed offset stays behind them.
         core.holds(table.name(), modes.name())
                 .settings(ModeProcessor.KIND, scope -> setMode.settings(), setMode::set)
-                .work(
-                        scope ->
-                                retries.work(
-                                        scope,
-                                        (group, it) ->
-                                                core.offsets().unread(group, it, host.store())))
+                .work(scope -> retries.work(scope, core.progress()::unread))
                 .companions(retries::deletedWith)
                 .deletedWithTopic(modes::entriesForDeleted)
                 .deletedWithGroup(this::entriesForDeletedGroup);
@@ -270,9 +270,21 @@ public final class PopFeature {
                                         .anyMatch(it -> it.standing().isPresent())));
     }
 
-    /** The leases of a group in a queue of a topic, or of one of its retry topics; empty if it has none. */
-    public Optional<PopStanding> standing(String group, String storedTopic, int queueId) {
-        return queue(group, storedTopic, queueId).flatMap(PopQueue::standing);
+    /** See {@link PopQueue#finish}. */
+    void finish(String group, String storedTopic, List<CopyRange> ranges) {
+        Set<PopQueue> changed = new LinkedHashSet<>();
+        for (CopyRange range : ranges) {
+            int id = range.queueId();
+            PopQueue queue =
+                    queue(group, storedTopic, id)
+                            .orElseGet(
+                                    () ->
+                                            popped.findOrAdd(group, storedTopic)
+                                                    .queue(TopicMark.ORIGINAL, id));
+            queue.finish(range.fromOffset(), range.endOffset());
+            changed.add(queue);
+        }
+        table.record(changed);
     }
 
     /** Empty unless the group has popped that message from this master. */
@@ -287,7 +299,7 @@ public final class PopFeature {
                 .orElse(List.of());
     }
 
-    private Optional<PopQueue> queue(String group, String storedTopic, int queueId) {
+    Optional<PopQueue> queue(String group, String storedTopic, int queueId) {
         PopTopic found = popped.findOrNull(group, TopicMark.poppedTopic(group, storedTopic));
         if (found == null) {
             return Optional.empty();

@@ -4,11 +4,13 @@ import io.apogeemq.broker.offset.CommitResult;
 import io.apogeemq.broker.offset.CommittedOffsets;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetRow;
+import io.apogeemq.broker.offset.OpenMessages;
 import io.apogeemq.broker.pop.Leases.Grant;
 import io.apogeemq.broker.pop.Leases.State;
 import io.apogeemq.broker.redelivery.PopRetries;
 import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.read.EntryFilter;
@@ -732,7 +734,7 @@ final class PopQueue {
     }
 
     /** Empty while the committed offset tells all. */
-    synchronized Optional<PopStanding> standing() {
+    synchronized Optional<OpenMessages> standing() {
         follow();
         if (leases.size() == 0) {
             return Optional.empty();
@@ -740,12 +742,42 @@ final class PopQueue {
         int waiting = leases.count(State.PUT_OFF) + leases.count(State.GIVEN_BACK);
         int returned = leases.count(State.READY) + leases.count(State.WAITING);
         return Optional.of(
-                new PopStanding(
+                new OpenMessages(
                         next,
                         leases.size() - waiting - returned,
                         waiting,
                         returned,
                         leases.offset(leases.first())));
+    }
+
+    /** The ranges between the leases. None if they are orderly: all from the first one on comes again. */
+    synchronized List<CopyRange> finished() {
+        follow();
+        List<CopyRange> ranges = new ArrayList<>();
+        int index = hasOrderlyLeases() ? Leases.NONE : leases.firstFrom(committed);
+        while (index != Leases.NONE) {
+            long from = leases.offset(index) + 1;
+            index = leases.after(index);
+            long to = index == Leases.NONE ? next : leases.offset(index);
+            if (from < to) {
+                ranges.add(new CopyRange(queueId, from, to));
+            }
+        }
+        return ranges;
+    }
+
+    /** Acknowledges a range without receipts. Messages before it that were never popped get ready leases. */
+    synchronized void finish(long from, long to) {
+        if (next(false) < 0 || !followsReset(committed)) {
+            return;
+        }
+        for (; next < from; next++) {
+            leases.setState(leases.add(next, Grant.NOBODY), State.READY);
+        }
+        endLeases(from, to);
+        next = Math.max(next, to);
+        settle();
+        owner.offer(this);
     }
 
     /** Empty if the message was not popped yet. */

@@ -7,6 +7,7 @@ import io.apogeemq.broker.offset.OffsetTable;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
@@ -157,7 +158,7 @@ public final class MasterTables {
                     }
                 });
         // Light queues are many, and without a group's offset nothing depends on where they go on.
-        for (String name : committed.lightQueues().toList()) {
+        for (String name : committed.topics().filter(LightQueueName::isLight).toList()) {
             long end = store.maxOffset(name, 0);
             if (end > 0 && (ofAllQueues || store.lightQueues().isExpired(name))) {
                 byTopic.computeIfAbsent(name, any -> new TreeMap<>()).put(0, end);

@@ -39,6 +39,11 @@ final class LightSends {
         this.queues = core.host().store().lightQueues();
         this.topics = core.topics().configs();
         this.live = core.host().live();
+        queues.limitCopies(this::limit);
+    }
+
+    private int limit() {
+        return (int) Math.min(live.values().intOf(BrokerConfigKeys.MAX_LIGHT_QUEUES), roomInHeap);
     }
 
     /** Hot: two checks for a message that has nothing to do with light queues. */
@@ -76,8 +81,7 @@ final class LightSends {
 
     /** A user's topic gets three quarters of what the other topics leave, so that it can't use up all. */
     private int limit(String topic, Rights rights) {
-        int limit =
-                (int) Math.min(live.values().intOf(BrokerConfigKeys.MAX_LIGHT_QUEUES), roomInHeap);
+        int limit = limit();
         if (rights.user().isEmpty() || rights.isSuperUser()) {
             return limit;
         }

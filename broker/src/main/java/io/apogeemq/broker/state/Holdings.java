@@ -45,7 +45,6 @@ public final class Holdings {
     private final Map<String, BiConsumer<Setting, Reply>> setters = new HashMap<>(); // by kind
     private final List<Function<Scope, Stream<Work>>> work = new ArrayList<>();
     private final List<Function<String, List<String>>> companions = new ArrayList<>();
-    private final List<Function<String, List<String>>> readers = new ArrayList<>();
     private final List<Function<String, List<StateEntry>>> topicEntries = new ArrayList<>();
     private final List<BiFunction<String, Boolean, List<StateEntry>>> groupEntries =
             new ArrayList<>();
@@ -99,11 +98,6 @@ public final class Holdings {
             return add(owners, owner);
         }
 
-        /** @param groups those that read a topic without offsets in its queues. What they have yet to consume must be declared as work */
-        public Declaration readers(Function<String, List<String>> groups) {
-            return add(readers, groups);
-        }
-
         /** @param topics those that exist only for a topic, and are deleted with it */
         public Declaration companions(Function<String, List<String>> topics) {
             return add(companions, topics);
@@ -154,10 +148,6 @@ public final class Holdings {
 
     public Optional<String> owner(String topic, Set<String> readers) {
         return owners.stream().flatMap(it -> it.apply(topic, readers).stream()).findFirst();
-    }
-
-    public List<String> readersWithoutOffsets(String topic) {
-        return readers.stream().flatMap(it -> it.apply(topic).stream()).toList();
     }
 
     public List<String> withCompanions(String topic) {

@@ -2,8 +2,7 @@ package io.apogeemq.broker.storage;
 
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.topic.LightTopics;
+import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.topic.TopicCheck;
 import io.apogeemq.common.topic.Retention;
 import io.apogeemq.common.topic.TopicConfig;
@@ -11,11 +10,11 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.read.TimeBoundary;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -81,27 +80,27 @@ final class RetentionChanges implements TopicCheck {
 
     private void requireConsumed(TopicConfig config, long beforeMillis) {
         String topic = config.topicName();
-        SortedSet<String> groups = core.readersOf(topic);
         SortedMap<String, Long> byGroup = new TreeMap<>();
-        long unconsumed = 0;
-        for (int id = Math.max(config.readQueueNums(), config.writeQueueNums()) - 1;
-                id >= 0;
-                id--) {
-            long begin = store.minOffset(topic, id);
-            long end = store.offsetByTime(topic, id, beforeMillis, TimeBoundary.LOWER);
-            long most = groups.isEmpty() ? Math.max(0, end - begin) : 0;
-            for (String group : groups) {
-                long committed = core.offsets().committed().committed(group, topic, id);
-                long lost = end - Math.max(begin, committed);
-                if (lost > 0) {
-                    byGroup.merge(group, lost, Long::sum);
-                    most = Math.max(most, lost);
-                }
-            }
-            unconsumed += most;
+        Map<Integer, Long> byQueue = new HashMap<>();
+        core.progress()
+                .placesIn(config)
+                .forEach(
+                        place -> {
+                            long lost = expiring(place, beforeMillis);
+                            if (lost > 0) {
+                                byGroup.merge(place.group(), lost, Long::sum);
+                            }
+                            if (place.topic().equals(topic)) {
+                                byQueue.merge(place.queueId(), lost, Math::max);
+                            }
+                        });
+        long inQueues = 0;
+        for (int id = 0; id < Math.max(config.readQueueNums(), config.writeQueueNums()); id++) {
+            var ofNobody = new Progress.Place("", topic, id, 0);
+            inQueues += byQueue.computeIfAbsent(id, any -> expiring(ofNobody, beforeMillis));
         }
-        // A message is in its topic and in light queues, so the two numbers must not be added.
-        unconsumed = Math.max(unconsumed, inLightQueues(topic, beforeMillis, byGroup));
+        // Other queues lead to the same messages, so the numbers must not be added.
+        long unconsumed = byGroup.values().stream().reduce(inQueues, Math::max);
         if (unconsumed > 0) {
             throw RequestRefused.invalid(
                     "the shorter retention of topic '%s' would drop %d unconsumed messages (%s); nothing was changed. To go on, use mqadmin updateTopic --dropUnconsumed, or dropUnconsumed=true in the console"
@@ -109,30 +108,12 @@ final class RetentionChanges implements TopicCheck {
         }
     }
 
-    /** Adds what groups would lose in the light queues of a topic, and returns the most that one loses. */
-    private long inLightQueues(String topic, long beforeMillis, SortedMap<String, Long> byGroup) {
-        if (core.host().store().lightQueues().count(topic) == 0) {
-            return 0;
-        }
-        ConsumerOffsets offsets = core.offsets().committed();
-        LightTopics light = core.topics().light();
-        long most = 0;
-        for (String group : offsets.groups()) {
-            long lost = 0;
-            for (String queue : offsets.topicsOf(group)) {
-                if (!queue.equals(topic) && light.parentOf(queue).equals(topic)) {
-                    long begin =
-                            Math.max(store.minOffset(queue, 0), offsets.committed(group, queue, 0));
-                    long end = store.offsetByTime(queue, 0, beforeMillis, TimeBoundary.LOWER);
-                    lost += Math.max(0, end - begin);
-                }
-            }
-            if (lost > 0) {
-                byGroup.merge(group, lost, Math::max);
-                most = Math.max(most, lost);
-            }
-        }
-        return most;
+    private long expiring(Progress.Place place, long beforeMillis) {
+        long begin = Math.max(place.offset(), store.minOffset(place.topic(), place.queueId()));
+        long end =
+                store.offsetByTime(
+                        place.topic(), place.queueId(), beforeMillis, TimeBoundary.LOWER);
+        return Math.max(0, end - begin);
     }
 
     private static String whose(SortedMap<String, Long> byGroup) {

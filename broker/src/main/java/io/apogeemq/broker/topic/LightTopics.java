@@ -55,4 +55,9 @@ public final class LightTopics {
                 ? Optional.of(TopicConfig.of(name, 1, 1, QueuePermission.READ_WRITE))
                 : topics.find(parent).map(it -> TopicConfig.of(name, 1, 1, it.perm()));
     }
+
+    /** Like {@link #find}, but empty for a light queue that has had no message. */
+    public Optional<TopicConfig> findStored(String name) {
+        return find(name).filter(it -> !isLight(name) || queues.find(name).isPresent());
+    }
 }

@@ -23,21 +23,18 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC_LIST
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.metrics.counters.StatsFeature;
-import io.apogeemq.broker.state.Holdings;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.growth.Setting;
-import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.store.LightQueueStore;
 import io.apogeemq.store.MessageStore;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The topics of a broker. */
 public final class TopicFeature {
@@ -105,7 +102,6 @@ public final class TopicFeature {
                         registered);
         state.holdings()
                 .in(configs.name(), deletions.name())
-                .work(scope -> Stream.of(lightQueuesLeft(scope, store.lightQueues())))
                 .settings(
                         Setting.TOPIC, topics::attributes, (it, reply) -> topics.setAttributes(it));
         host.serve(
@@ -148,12 +144,9 @@ public final class TopicFeature {
                 LIST_TOPIC_SUMMARIES, summaries::list, Permission.listing(TOPIC), ADMIN, ANY_ROLE);
     }
 
-    private static Work lightQueuesLeft(Holdings.Scope scope, LightQueueStore queues) {
-        int count = scope.isAll() ? queues.count() : queues.count(scope.topic());
-        return Work.of(
-                Work.Fate.LEFT,
-                count,
-                count + " light queues or lite topics, which can only be read on this broker");
+    /** The settings of any name under which consumers read: a topic or a light queue. */
+    public Optional<TopicConfig> findReadable(String name) {
+        return light().find(name);
     }
 
     public TopicConfigs configs() {

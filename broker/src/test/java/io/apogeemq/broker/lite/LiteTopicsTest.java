@@ -336,7 +336,7 @@ class LiteTopicsTest {
                                         RequestCode.GET_UNFINISHED_WORK,
                                         out -> out.put("topic", "Counted"))));
         assertEquals(
-                List.of("AWAITED 3", "LEFT 3"),
+                List.of("AWAITED 3", "LOST 3"),
                 work.stream().map(it -> it.fate() + " " + it.count()).toList());
     }
 

@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.broker.lite.LiteClient;
 import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
@@ -124,6 +127,25 @@ class TopicRetentionTest {
         update("T", "-retention", false);
         awaitMin(0);
         assertEquals(7, broker.pull(LIGHT, 0, 0).messages().size());
+    }
+
+    @Test
+    void theBacklogOfALiteGroupCountsAlsoBeforeItsFirstSubscription() {
+        broker.call(LiteClient.createTopic("Chats", ""));
+        broker.call(LiteClient.bindGroup("L", "Chats"));
+        broker.send("Chats", 0, PropertyKeys.LITE_TOPIC + "\1x");
+        broker.awaitVisible("%LMQ%$Chats$x", 0, 1);
+        ask(
+                RequestCode.UPDATE_CONSUMER_OFFSET,
+                Map.of("topic", "Chats", "consumerGroup", "Fast", "commitOffset", "1"));
+        broker.skip(Duration.ofHours(3));
+
+        assertRefused("1 unconsumed messages (1 of group 'L')", "Chats", "+retention=2h");
+
+        broker.call(
+                RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
+                new ResetOffsetRequestHeader("%LMQ%$Chats$x", "L", -1, -1, -1, true));
+        assertEquals(ResponseCode.SUCCESS, update("Chats", "+retention=2h", false).code());
     }
 
     @Test

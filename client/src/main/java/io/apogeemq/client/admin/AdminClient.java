@@ -57,13 +57,13 @@ public final class AdminClient implements AutoCloseable {
         this.controllers = new Controllers(calls);
         this.topics = new Topics(calls);
         this.groups = new Groups(calls, cluster, topics);
-        this.messages = new Messages(calls, cluster, topics, groups);
+        this.backlog = new Backlog(calls, cluster, topics, groups);
+        this.messages = new Messages(calls, cluster, topics, groups, backlog);
         this.transactions = new Transactions(calls, messages);
         this.timers = new Timers(calls);
         this.liteTopics = new LiteTopics(calls, topics);
         this.deadLetters = new DeadLetters(calls, topics);
         this.flowControl = new FlowControl(calls, cluster, topics, groups);
-        this.backlog = new Backlog(calls, cluster, topics, groups);
         this.copyJobs = new CopyJobs(calls);
         this.growth = new Growth(calls, transactions);
         this.users = new Users(calls);

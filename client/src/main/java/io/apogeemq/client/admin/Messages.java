@@ -11,12 +11,10 @@ import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.message.RecordFormatException;
-import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyRequestHeader;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyResult;
-import io.apogeemq.remoting.protocol.admin.QueueProgress;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.query.MessageState;
@@ -56,12 +54,14 @@ public final class Messages {
     private final Cluster cluster;
     private final Topics topics;
     private final Groups groups;
+    private final Backlog backlog;
 
-    Messages(AdminCalls calls, Cluster cluster, Topics topics, Groups groups) {
+    Messages(AdminCalls calls, Cluster cluster, Topics topics, Groups groups, Backlog backlog) {
         this.cluster = cluster;
         this.calls = calls;
         this.topics = topics;
         this.groups = groups;
+        this.backlog = backlog;
     }
 
     /**
@@ -516,13 +516,12 @@ public final class Messages {
             return Outcome.PULL;
         }
         MessageExt message = located.message();
-        QueueProgress progress =
-                groups.progress(group, message.topic())
-                        .offsetTable()
-                        .get(
-                                new MessageQueue(
-                                        message.topic(), located.brokerName(), message.queueId()));
-        if (progress == null || progress.consumerOffset() <= message.queueOffset()) {
+        // The statistics of a group that pops pass over messages that are put off.
+        if (backlog.ofGroup(group, message.topic()).topics().stream()
+                .filter(it -> it.brokerName().equals(located.brokerName()))
+                .flatMap(it -> it.queues().stream())
+                .filter(it -> it.queueId() == message.queueId())
+                .noneMatch(it -> it.progress().consumerOffset() > message.queueOffset())) {
             return Outcome.NOT_CONSUME_YET;
         }
         SubscriptionData subscription = members.get().subscriptionTable().get(message.topic());

@@ -10,11 +10,13 @@ import io.apogeemq.store.append.BatchOutcome;
 import io.apogeemq.store.append.HostAddress;
 import io.apogeemq.store.append.LightTargets;
 import io.apogeemq.store.append.RefusalReason;
+import io.apogeemq.store.append.SourceOffset;
 import io.apogeemq.store.append.WriteGate;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
 
 /**
  * Appends messages to the log, all or nothing. A record is encoded first; under the append lock it
@@ -37,6 +39,7 @@ public final class LogAppends {
 
     private volatile int maxMessageBytes;
     private volatile int maxBatchBytes;
+    private volatile IntSupplier maxLightQueues = () -> Integer.MAX_VALUE;
     private long appendedMessages; // guarded by the append lock
     private long appendedBytes; // the same
 
@@ -59,6 +62,10 @@ public final class LogAppends {
         this.appenders = ThreadLocal.withInitial(() -> new Appender(config.appendPropertyCrc()));
         this.maxMessageBytes = config.maxMessageBytes();
         this.maxBatchBytes = config.maxBatchBytes();
+    }
+
+    public void limitLightQueues(IntSupplier max) {
+        maxLightQueues = max;
     }
 
     /** Changes the limits of {@link CommitLogConfig}. Any thread. */
@@ -96,8 +103,10 @@ public final class LogAppends {
         }
         if (writer.namesLightQueues() && mayEnterLightQueues(request)) {
             // The places that a copy brings along are those of its original.
-            var targets =
-                    new LightTargets(LightQueues.wantedBy(request), Set.of(), Integer.MAX_VALUE);
+            // A delivery is not limited: it would hold up all that are due after it.
+            boolean isDelivery = SourceOffset.isSource(request.preparedTransactionOffset());
+            int limit = isDelivery ? Integer.MAX_VALUE : maxLightQueues.getAsInt();
+            var targets = new LightTargets(LightQueues.wantedBy(request), Set.of(), limit);
             light.stage(request, targets, true, appender, receipt);
             return;
         }

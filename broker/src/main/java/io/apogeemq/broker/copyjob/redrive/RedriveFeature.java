@@ -59,7 +59,7 @@ public final class RedriveFeature {
                     Work.carried(
                             stored.topicName(),
                             group,
-                            core.offsets().unread("", stored, core.host().store()),
+                            core.progress().unread("", stored),
                             List.copyOf(needs));
             long own = all.count() - letters.of(group).count(LetterState.MOVED);
             unmoved += own;

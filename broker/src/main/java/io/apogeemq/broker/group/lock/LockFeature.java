@@ -32,7 +32,7 @@ public final class LockFeature {
 
     /** Locks of a closed topic are not renewed. */
     private static Stream<Work> held(Core core, String topic) {
-        return core.readersOf(topic).stream()
+        return core.progress().readersOf(topic).stream()
                 .filter(group -> core.groups().locks().isLocked(group, topic))
                 .map(
                         group ->

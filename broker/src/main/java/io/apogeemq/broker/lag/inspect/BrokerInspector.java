@@ -6,8 +6,8 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.lag.LagFeature;
-import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.offset.QueueStanding;
+import io.apogeemq.broker.offset.Progress;
+import io.apogeemq.broker.offset.Reader;
 import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.ConsumeType;
@@ -28,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 
 /**
  * Finds the groups that are about to lose messages, or that give messages up. Only queues with a
@@ -44,7 +45,7 @@ final class BrokerInspector {
     private final MessageStore store;
     private final TopicConfigs topics;
     private final GroupFeature groups;
-    private final ConsumerOffsets offsets;
+    private final Progress progress;
     private final LagFeature lag;
     private final LogGrowth growth;
     private final LetterTable letters;
@@ -54,7 +55,7 @@ final class BrokerInspector {
         this.store = host.store();
         this.topics = core.topics().configs();
         this.groups = core.groups();
-        this.offsets = core.offsets().committed();
+        this.progress = core.progress();
         this.lag = lag;
         this.growth = growth;
         this.letters = letters;
@@ -70,11 +71,11 @@ final class BrokerInspector {
         long reservedMillis =
                 RetentionKeys.read(host.live().values()).fileReservedTime().toMillis();
         List<TopicLag> found = new ArrayList<>();
-        for (String group : offsets.groups()) {
+        for (String group : progress.groups()) {
             if (GroupName.isSystem(group) || groups.configs().findOrNull(group) == null) {
                 continue;
             }
-            for (String name : offsets.topicsOf(group)) {
+            for (String name : progress.topicsOf(group)) {
                 topics.find(name)
                         .filter(
                                 topic ->
@@ -100,13 +101,9 @@ final class BrokerInspector {
     }
 
     private boolean hasBacklog(String group, TopicConfig topic) {
-        for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
-            var at = QueueStanding.of(offsets, store, group, topic.topicName(), queueId);
-            if (at.hasOffset() && at.next() < at.end()) {
-                return true;
-            }
-        }
-        return false;
+        Reader reader = progress.of(group, topic.topicName());
+        return IntStream.range(0, topic.readQueueNums())
+                .anyMatch(id -> reader.standing(id).isBehind());
     }
 
     /** With a short retention every message goes within a day, so half of its time must be over, too. */

@@ -9,7 +9,7 @@ import io.apogeemq.broker.group.ConsumerMember;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.offset.QueueStanding;
+import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.topic.TopicConfigs;
@@ -36,6 +36,7 @@ final class GroupInspector {
     private final TopicConfigs topics;
     private final GroupFeature groups;
     private final ConsumerOffsets offsets;
+    private final Progress progress;
     private final BrokerStats stats;
     private final ReadQuotas quotas;
     private final StallWatch stalls;
@@ -51,6 +52,7 @@ final class GroupInspector {
         this.topics = core.topics().configs();
         this.groups = core.groups();
         this.offsets = core.offsets().committed();
+        this.progress = core.progress();
         this.stats = core.stats().counters();
         this.quotas = quotas;
         this.stalls = stalls;
@@ -62,7 +64,7 @@ final class GroupInspector {
     GroupInspection inspect(String name, Rights rights) {
         ConsumerGroup group = groups.consumers().find(name);
         StallWatch.Sample sample = stalls.sample(group);
-        SortedSet<String> names = offsets.topicsOf(name);
+        SortedSet<String> names = progress.topicsOf(name);
         names.addAll(group.subscriptions().keySet());
         List<GroupInspection.Topic> rows =
                 names.stream()
@@ -161,8 +163,7 @@ final class GroupInspector {
         for (int id = offsets.queueIdBound(group, topic.topicName()) - 1;
                 id >= topic.writeQueueNums();
                 id--) {
-            var at = QueueStanding.of(offsets, host.store(), group, topic.topicName(), id);
-            if (at.hasOffset() && at.next() < at.end()) {
+            if (progress.of(group, topic.topicName()).standing(id).isBehind()) {
                 return id + 1;
             }
         }

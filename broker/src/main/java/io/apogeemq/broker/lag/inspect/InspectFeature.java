@@ -45,7 +45,7 @@ public final class InspectFeature {
         FeatureHost host = core.host();
         this.clock = host.clock();
         this.joinedByMillis = clock.millis() + TIME_TO_JOIN.toMillis();
-        var stalls = new StallWatch(core, pops);
+        var stalls = new StallWatch(core);
         var growth = new LogGrowth(host.store().offsets().max());
         host.every(StallWatch.INTERVAL, "stalls", stalls::sampleAll, host.admin());
         host.every(

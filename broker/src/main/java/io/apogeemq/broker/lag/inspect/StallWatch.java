@@ -4,17 +4,15 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
-import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.offset.QueueStanding;
-import io.apogeemq.broker.pop.PopFeature;
-import io.apogeemq.broker.pop.PopStanding;
+import io.apogeemq.broker.offset.OpenMessages;
+import io.apogeemq.broker.offset.Progress;
+import io.apogeemq.broker.offset.Reader;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection.Stall;
-import io.apogeemq.store.MessageReads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,23 +56,19 @@ final class StallWatch {
     /** @param stalls by topic */
     record Sample(long connectedMillis, Map<String, List<Stall>> stalls) {}
 
-    private final MessageReads store;
     private final Clock clock;
     private final TopicConfigs topics;
     private final GroupFeature groups;
-    private final ConsumerOffsets offsets;
-    private final PopFeature pops;
+    private final Progress progress;
     private final BrokerStats stats;
     private final ConcurrentMap<String, Watched> byGroup = new ConcurrentHashMap<>();
 
-    StallWatch(Core core, PopFeature pops) {
-        this.pops = pops;
+    StallWatch(Core core) {
         this.stats = core.stats().counters();
-        this.store = core.host().store();
         this.clock = core.host().clock();
         this.topics = core.topics().configs();
         this.groups = core.groups();
-        this.offsets = core.offsets().committed();
+        this.progress = core.progress();
     }
 
     void sampleAll() {
@@ -117,16 +111,15 @@ final class StallWatch {
         Map<QueueKey, Since> queues = new LinkedHashMap<>();
         long now = clock.nanoTime();
         for (String topic : group.subscriptions().keySet()) {
-            int queueCount = readableQueues(group, topic);
+            Reader reader = progress.of(group.name(), topic);
+            // A stall names a message, and a sum has none.
+            int queueCount = reader.isSummed() ? 0 : readableQueues(group, topic);
             for (int queueId = 0; queueId < queueCount; queueId++) {
-                var at = QueueStanding.of(offsets, store, group.name(), topic, queueId);
+                var at = reader.standing(queueId);
                 // A pull consumer without offsets here may keep them elsewhere.
                 boolean commits =
                         at.hasOffset() || group.consumeType() == ConsumeType.CONSUME_PASSIVELY;
-                long front =
-                        pops.standing(group.name(), topic, queueId)
-                                .map(PopStanding::next)
-                                .orElse(at.next());
+                long front = at.open().map(OpenMessages::next).orElse(at.next());
                 if (commits && front < at.end()) {
                     var queue = new QueueKey(topic, queueId);
                     Since since = before.queues.get(queue);

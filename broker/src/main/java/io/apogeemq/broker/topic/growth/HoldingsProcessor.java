@@ -3,11 +3,12 @@ package io.apogeemq.broker.topic.growth;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayedCount;
 import io.apogeemq.broker.group.GroupFeature;
-import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.growth.GroupOffsets;
 import io.apogeemq.remoting.protocol.growth.PendingWork;
 import io.apogeemq.remoting.protocol.growth.PendingWorkRequestHeader;
@@ -32,11 +33,12 @@ import java.util.stream.IntStream;
 final class HoldingsProcessor {
     private static final int TOPICS_PER_ANSWER = 500;
     private static final int OFFSETS_PER_ANSWER = 100_000;
+    private static final int FINISHED_RANGES_PER_ANSWER = 50_000; // 3 MB
 
     private final MessageReads store;
     private final TopicFeature topics;
     private final GroupFeature groups;
-    private final ConsumerOffsets offsets;
+    private final Progress progress;
     private final Core core;
     private final GrowthPlans plans;
     private final DelayedCount delayed;
@@ -46,7 +48,7 @@ final class HoldingsProcessor {
         this.store = core.host().store();
         this.topics = core.topics();
         this.groups = core.groups();
-        this.offsets = core.offsets().committed();
+        this.progress = core.progress();
         this.plans = plans;
         this.delayed = delayed;
     }
@@ -96,7 +98,7 @@ final class HoldingsProcessor {
                 continueAfter = found.get(found.size() - 1).topic();
                 break;
             }
-            TopicWork work = describe(topic);
+            TopicWork work = describe(topic, !asked.topic().isEmpty() && !topic.isReadable());
             found.add(work);
             size += work.ends().size() * (2L + work.groups().size());
         }
@@ -115,24 +117,25 @@ final class HoldingsProcessor {
                 .toList();
     }
 
-    private TopicWork describe(TopicConfig config) {
+    private TopicWork describe(TopicConfig config, boolean isMoving) {
         String topic = config.topicName();
-        SortedSet<String> names = core.readersOf(topic);
-        List<String> withoutOffsets = core.state().holdings().readersWithoutOffsets(topic);
-        names.addAll(withoutOffsets);
+        SortedSet<String> names = progress.readersOf(topic);
         List<GroupOffsets> sharing = new ArrayList<>();
         List<String> broadcasting = new ArrayList<>();
+        int rangesLeft = isMoving ? FINISHED_RANGES_PER_ANSWER : 0;
         for (String group : names) {
             if (groups.consumers().find(group).isBroadcasting()) {
                 broadcasting.add(group);
-            } else if (withoutOffsets.contains(group)) { // it leaves nothing in the queues
-                sharing.add(
-                        new GroupOffsets(
-                                group, byQueue(config, id -> store.nextOffset(topic, id))));
             } else {
-                sharing.add(
-                        new GroupOffsets(
-                                group, byQueue(config, id -> offsets.committed(group, topic, id))));
+                List<Long> offsets = progress.firstOpen(group, config);
+                List<CopyRange> finished =
+                        IntStream.range(0, offsets.size())
+                                .mapToObj(progress.of(group, topic)::finished)
+                                .flatMap(List::stream)
+                                .limit(rangesLeft)
+                                .toList();
+                rangesLeft -= finished.size();
+                sharing.add(new GroupOffsets(group, offsets, finished));
             }
         }
         return new TopicWork(

@@ -3,8 +3,8 @@ package io.apogeemq.broker.topic.growth;
 import static io.apogeemq.remoting.code.RequestRefused.invalid;
 
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.offset.ConsumerOffsets;
-import io.apogeemq.broker.offset.OffsetFeature;
+import io.apogeemq.broker.offset.Progress;
+import io.apogeemq.broker.offset.Reader;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicFeature;
@@ -14,6 +14,7 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.growth.GroupOffsets;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.GrowthPlanList;
@@ -57,14 +58,14 @@ final class StepProcessor {
     private final GrowthPlans plans;
     private final StateFeature state;
     private final TopicFeature topics;
-    private final OffsetFeature offsets;
+    private final Progress progress;
     private final MessageStore store;
 
     StepProcessor(Core core, GrowthPlans plans) {
         this.plans = plans;
         this.state = core.state();
         this.topics = core.topics();
-        this.offsets = core.offsets();
+        this.progress = core.progress();
         this.store = core.host().store();
     }
 
@@ -86,7 +87,7 @@ final class StepProcessor {
         GrowthPlan plan = step.plan();
         requireValid(plan);
         state.confirmations().requireReplicas();
-        if (state.journal().change(() -> step.isEnd() ? ending(step) : recording(step))) {
+        if (state.journal().read(() -> apply(step))) {
             log.info(
                     "{} command={} topic={} step={} peer={}",
                     step.isEnd() ? "plan ended" : "step of a plan recorded",
@@ -96,6 +97,17 @@ final class StepProcessor {
                     reply.connection().remoteAddress());
         }
         topics.answerWhenRegistered(reply);
+    }
+
+    /** What groups have finished follows in records of its own. A crash before those only repeats messages. */
+    private boolean apply(GrowthStep step) {
+        boolean isNew = state.journal().change(() -> step.isEnd() ? ending(step) : recording(step));
+        if (isNew && step.change().isPresent()) {
+            for (GroupOffsets group : step.change().get().groups()) {
+                progress.of(group.group(), step.plan().topic()).finish(group.finished());
+            }
+        }
+        return isNew;
     }
 
     private static void requireValid(GrowthPlan plan) {
@@ -173,6 +185,7 @@ final class StepProcessor {
                         problem -> {
                             throw invalid(problem);
                         });
+        Reader reader = progress.of(group, topic);
         Map<Integer, Long> targets = new HashMap<>();
         int queues = Math.max(config.readQueueNums(), config.writeQueueNums());
         for (int queueId = 0; queueId < queues; queueId++) {
@@ -183,12 +196,18 @@ final class StepProcessor {
             if (offset >= 0) {
                 targets.put(queueId, offset);
             } else if (offset == GroupOffsets.BEGIN_IF_NONE
-                    && offsets.committed().committed(group, topic, queueId)
-                            == ConsumerOffsets.NO_OFFSET) {
+                    && !reader.standing(queueId).hasOffset()) {
                 targets.put(queueId, store.minOffset(topic, queueId));
             }
         }
-        return offsets.reset(group, topic, targets).entries();
+        for (CopyRange range : wanted.finished()) {
+            if (!targets.containsKey(range.queueId())
+                    || range.fromOffset() >= range.endOffset()
+                    || range.endOffset() > store.nextOffset(topic, range.queueId())) {
+                throw invalid("a finished range is not within queue " + range.queueId());
+            }
+        }
+        return reader.moveTo(targets);
     }
 
     private static RequestRefused refused(GrowthPlan plan, String why) {

@@ -5,6 +5,7 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.operation.MessageSkip;
+import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.MessageQueue;
 
 /** Skips the message that blocks a queue. Threads: confined to the main thread. */
@@ -19,16 +20,25 @@ public final class SkipMessage {
                 .required("b", "brokerName", "name of the queue's broker")
                 .required("i", "queueId", "id of the queue")
                 .required("o", "offset", "of the message; fails unless the group stands there")
-                .examples("-g billing -t orders -b broker-a -i 0 -o 4711")
+                .value(
+                        "liteTopic",
+                        "for a lite group: the lite topic of the message, whose queue id is 0")
+                .examples(
+                        "-g billing -t orders -b broker-a -i 0 -o 4711",
+                        "-g agents -t chats --liteTopic session-7 -b broker-a -i 0 -o 12")
                 .runs(SkipMessage::run);
     }
 
     private static void run(Invocation call) {
         Arguments arguments = call.arguments();
         String group = arguments.require("group");
+        String topic = arguments.require("topic");
         var queue =
                 new MessageQueue(
-                        arguments.require("topic"),
+                        arguments
+                                .text("liteTopic")
+                                .map(it -> LightQueueName.ofChannel(topic, it))
+                                .orElse(topic),
                         arguments.require("brokerName"),
                         arguments.intOr("queueId", 0, 0, Integer.MAX_VALUE));
         long offset = arguments.longOr("offset", 0, 0, Long.MAX_VALUE);

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -43,6 +44,8 @@ import java.util.stream.IntStream;
  * the target.
  */
 final class Move implements Operation {
+    static final String ACCEPT_LOSS = "acceptLoss"; // a flag
+
     // Names of notes. All but the first have a queue offset for each queue.
     static final String PERM = "perm";
     private static final String TARGET_BEGINS = "targetBegins"; // not 0 if it had the topic once
@@ -83,6 +86,16 @@ final class Move implements Operation {
     void checkCopying() {
         int queues = brokers.topic(source, topic).ends().size();
         copying.check(order(wholeQueues(queues), session.options().rate()));
+    }
+
+    /** Fails if a feature of the source holds something that can't follow the topic, unless the operator accepts that. */
+    void requireNoLoss() {
+        Remaining lost = Remaining.ofWork(brokers.work(source, topic, Work.Fate.LOST).stream());
+        if (!lost.isNothing() && !session.arguments().has(ACCEPT_LOSS)) {
+            throw new CommandFailed(
+                    "the move would lose %s. Go on with --%s, or end a move that has begun with --stop"
+                            .formatted(lost.words(), ACCEPT_LOSS));
+        }
     }
 
     @Override
@@ -260,6 +273,7 @@ final class Move implements Operation {
             TopicWork now = brokers.topic(source, topic);
             recorded.await(() -> copying.behind(now));
         } while (round.hasPassed());
+        requireNoLoss();
     }
 
     /** Without a limit of the rate: clients are waiting. */
@@ -273,6 +287,7 @@ final class Move implements Operation {
                         .sorted(Comparator.comparingInt(QueueProgress::queueId))
                         .toList();
         compareCounts(queues);
+        requireNoLoss();
         return plan.withNote(
                         GrowthPlan.COPIES_END,
                         RecordedPlan.note(brokers.topic(target, topic).ends()))
@@ -386,12 +401,25 @@ final class Move implements Operation {
         List<Long> begins = recorded.plan().numbers(TARGET_BEGINS);
         List<Long> firsts = recorded.plan().numbers(FIRST_COPIED);
         List<Long> ends = recorded.plan().numbers(COPIED_BELOW);
-        List<Long> offsets = new ArrayList<>();
-        for (int id = 0; id < begins.size(); id++) {
-            long consumed = Math.min(atSource.offset(id), ends.get(id)) - firsts.get(id);
-            offsets.add(begins.get(id) + Math.max(0, consumed));
+        BiFunction<Integer, Long, Long> atTarget =
+                (id, offset) ->
+                        begins.get(id)
+                                + Math.max(0, Math.min(offset, ends.get(id)) - firsts.get(id));
+        List<CopyRange> finished = new ArrayList<>();
+        for (CopyRange range : atSource.finished()) {
+            int id = range.queueId();
+            long from = atTarget.apply(id, range.fromOffset());
+            long to = atTarget.apply(id, range.endOffset());
+            if (from < to) {
+                finished.add(new CopyRange(id, from, to));
+            }
         }
-        return new GroupOffsets(atSource.group(), offsets);
+        return new GroupOffsets(
+                atSource.group(),
+                IntStream.range(0, begins.size())
+                        .mapToObj(id -> atTarget.apply(id, atSource.offset(id)))
+                        .toList(),
+                finished);
     }
 
     private void copyLateArrivals() {

@@ -31,6 +31,10 @@ public final class TopicMove {
                         null,
                         "finish",
                         "in the end delete the topic at the source, once nothing waits there")
+                .flag(
+                        null,
+                        Move.ACCEPT_LOSS,
+                        "go on although the source names something that can't move")
                 .with(PlanOptions.rateOption())
                 .with(PlanOptions.routeWaitOption())
                 .with(
@@ -86,7 +90,9 @@ public final class TopicMove {
         GrowthPlan plan =
                 GrowthPlan.of(NAME, topic, session.clock().millis(), List.of(source, target))
                         .withNote(Move.PERM, Integer.toString(config.perm()));
-        new Move(session, new RecordedPlan(session, plan)).checkCopying();
+        var move = new Move(session, new RecordedPlan(session, plan));
+        move.requireNoLoss();
+        move.checkCopying();
         String left = brokers.leftOn(source, topic);
         if (!left.isEmpty()) {
             session.report().say("warning:" + left);

@@ -120,7 +120,10 @@ final class PopCluster implements AutoCloseable {
     /** Waits until the group has acknowledged everything. */
     void awaitNoLag(String topic) {
         Deadline.await(
-                () -> admin.groups().progress(topic, topic).behind() == 0,
+                () ->
+                        admin.backlog().ofGroup(topic, topic).topics().stream()
+                                .flatMap(it -> it.queues().stream())
+                                .allMatch(it -> it.progress().behind() == 0),
                 () -> admin.groups().progress(topic, topic).toString());
     }
 

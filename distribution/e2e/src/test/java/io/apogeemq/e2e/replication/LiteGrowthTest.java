@@ -88,11 +88,33 @@ class LiteGrowthTest extends TwoBrokerFixture {
         assertRefused("resetOffsetByTime -g L -t Chats -s 0");
     }
 
+    @Test
+    void anOperatorSkipsAMessageOfALiteTopicForGood() {
+        send("a", "x");
+        send("a", "x");
+        pop("a", 2);
+        String skip = "skipMessage -g L -t Chats --liteTopic x -b a -i 0 -o ";
+
+        assertTrue(
+                run(skip + 1).toString().contains("is at offset 0, not at 1"),
+                () -> run(skip + 1).toString());
+        assertEquals(0, run(skip + 0).exitCode());
+        cluster.stop("a");
+        cluster.start("a");
+
+        assertEquals(
+                List.of(1L),
+                pop("a", 1).stream().map(it -> it.popped().receipt().queueOffset()).toList());
+        assertEquals(List.of("L"), List.copyOf(cluster.admin().topics().groups("Chats")));
+    }
+
     private void assertRefused(String command) {
-        var run =
-                CommandLineRun.in(
-                        Map.of("NAMESRV_ADDR", cluster.nameServers()), command.split(" "));
+        var run = run(command);
         assertTrue(run.exitCode() != 0 && run.toString().contains("offset option"), run::toString);
+    }
+
+    private CommandLineRun run(String command) {
+        return CommandLineRun.in(Map.of("NAMESRV_ADDR", cluster.nameServers()), command.split(" "));
     }
 
     private void send(String broker, String channel) {

@@ -57,7 +57,11 @@ record PoppingGroup(AdminClient admin, String address) {
     }
 
     void expire(PoppedMessage popped) {
-        var header = ChangeInvisibleTimeRequestHeader.of("P", "Orders", popped.receipt(), 0);
+        putOff(popped, 0);
+    }
+
+    void putOff(PoppedMessage popped, long millis) {
+        var header = ChangeInvisibleTimeRequestHeader.of("P", "Orders", popped.receipt(), millis);
         call(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, header).release();
     }
 

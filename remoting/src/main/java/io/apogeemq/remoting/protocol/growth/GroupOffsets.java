@@ -2,16 +2,20 @@ package io.apogeemq.remoting.protocol.growth;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import java.util.List;
 
 /**
  * The offsets of a group in the queues of one topic on one broker.
  *
  * @param offsets by queue id; {@link #NONE} where it has none
+ * @param finished what it has acknowledged beyond them, in ascending order; only for a topic that moves
  */
-public record GroupOffsets(String group, List<Long> offsets) implements BoundBody {
+public record GroupOffsets(String group, List<Long> offsets, @Wire.Sparse List<CopyRange> finished)
+        implements BoundBody {
     public static final long NONE = -1;
 
     /** In a {@link TopicChange}: the beginning of the queue, unless the group has an offset there. */
@@ -20,6 +24,11 @@ public record GroupOffsets(String group, List<Long> offsets) implements BoundBod
     public GroupOffsets {
         requireNonNull(group, "group");
         offsets = List.copyOf(offsets);
+        finished = List.copyOf(finished);
+    }
+
+    public GroupOffsets(String group, List<Long> offsets) {
+        this(group, offsets, List.of());
     }
 
     public long offset(int queueId) {

@@ -37,7 +37,9 @@ public record Work(
         /** A consumer may be at work on it. The topic is not read elsewhere until that ends. */
         IN_HAND,
         /** It stays behind, and the operator is told. */
-        LEFT;
+        LEFT,
+        /** It can neither follow its topic nor stay without it, so a move needs the operator's consent. */
+        LOST;
 
         static Fate named(String name) {
             return WireEnum.constantOr(name, AWAITED);

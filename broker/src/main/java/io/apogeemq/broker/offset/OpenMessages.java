@@ -1,4 +1,4 @@
-package io.apogeemq.broker.pop;
+package io.apogeemq.broker.offset;
 
 /**
  * The leases of a group in one queue.
@@ -9,4 +9,9 @@ package io.apogeemq.broker.pop;
  * @param returned messages below {@code next} that the next pop gets
  * @param oldest offset of the first message that is not acknowledged
  */
-public record PopStanding(long next, int inFlight, int putOff, int returned, long oldest) {}
+public record OpenMessages(long next, int inFlight, int putOff, int returned, long oldest) {
+
+    public int count() {
+        return inFlight + putOff + returned;
+    }
+}

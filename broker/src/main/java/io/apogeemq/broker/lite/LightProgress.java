@@ -1,0 +1,107 @@
+package io.apogeemq.broker.lite;
+
+import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.OffsetRow;
+import io.apogeemq.broker.offset.Progress;
+import io.apogeemq.broker.offset.Reader;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.topic.LightTopics;
+import io.apogeemq.common.group.LiteAttributes;
+import io.apogeemq.common.topic.LightQueueName;
+import io.apogeemq.store.MessageStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The progress of groups in light queues: the cursors of lite groups, and the offsets of all others. */
+final class LightProgress implements Progress.Keeper {
+    private final MessageStore store;
+    private final LightTopics topics;
+    private final GroupConfigs settings;
+    private final ConsumerOffsets offsets;
+    private final Optional<LiteGroups> groups;
+
+    /** @param groups of a master */
+    LightProgress(Core core, Optional<LiteGroups> groups) {
+        this.store = core.host().store();
+        this.topics = core.topics().light();
+        this.settings = core.groups().configs();
+        this.offsets = core.offsets().committed();
+        this.groups = groups;
+    }
+
+    @Override
+    public Optional<Reader> readerOf(String group, String topic) {
+        String parent = settings.liteParentOf(group);
+        return (topic.equals(parent) || LightQueueName.parentIn(topic).equals(parent))
+                        && isLite(parent)
+                ? Optional.of(
+                        new CursorReader(
+                                store, groups, group, parent, LightQueueName.channelIn(topic)))
+                : Optional.empty();
+    }
+
+    @Override
+    public Stream<String> groups() {
+        return groups.stream().flatMap(it -> it.all().stream()).map(LiteGroup::group);
+    }
+
+    @Override
+    public Stream<String> topicsOf(String group) {
+        return reading(group).map(LiteGroup::topic).stream();
+    }
+
+    /** Empty until the group has subscribed or popped. */
+    Optional<LiteGroup> reading(String group) {
+        return groups.map(it -> it.findOrNull(group, settings.liteParentOf(group)));
+    }
+
+    /** Also those that have never read here: a new broker of the topic must know them before it gets a message. */
+    @Override
+    public Stream<String> readersOf(String topic) {
+        return isLite(topic)
+                ? settings.names().stream()
+                        .filter(it -> settings.liteParentOf(it).equals(topic))
+                        .sorted()
+                : Stream.empty();
+    }
+
+    private boolean isLite(String topic) {
+        return topics.find(topic).filter(LiteAttributes::isLite).isPresent();
+    }
+
+    @Override
+    public Stream<Progress.Place> placesIn(String topic) {
+        return store.lightQueues().count(topic) == 0
+                ? Stream.empty()
+                : Stream.concat(
+                        readersOf(topic).flatMap(group -> cursors(group, topic)),
+                        offsets.groups().stream().flatMap(group -> offsets(group, topic)));
+    }
+
+    /** In every channel: the subscriptions of a client that is offline are not known. */
+    private Stream<Progress.Place> cursors(String group, String topic) {
+        return LiteGroup.channels(store, topic)
+                .map(channel -> new CursorReader(store, groups, group, topic, channel).place());
+    }
+
+    private Stream<Progress.Place> offsets(String group, String topic) {
+        return queuesOf(topic, offsets.topicsOf(group).stream())
+                .filter(queue -> readerOf(group, queue).isEmpty())
+                .map(
+                        queue ->
+                                new Progress.Place(
+                                        group, queue, 0, offsets.committed(group, queue, 0)));
+    }
+
+    /** Removes the offsets in the light queues of a topic. */
+    List<StateEntry> removals(String topic) {
+        return queuesOf(topic, offsets.topics()).sorted().map(OffsetRow::removalOfTopic).toList();
+    }
+
+    private Stream<String> queuesOf(String topic, Stream<String> names) {
+        return names.filter(it -> !it.equals(topic) && topics.parentOf(it).equals(topic));
+    }
+}

@@ -1,0 +1,206 @@
+package io.apogeemq.e2e.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
+import io.apogeemq.remoting.protocol.pop.RequestMode;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Commands go by what a group has finished, also where its committed offset does not tell that. */
+class ProgressTest extends TwoBrokerFixture {
+    private static final String MOVE = "topicMove -t Orders --to b --finish";
+
+    @Test
+    void aMessageThatIsPutOffIsNoLagInTheStatisticsAndKeepsTheOffset() {
+        PoppingGroup group = putOffOneInTwenty();
+
+        assertEquals(0, cluster.admin().groups().progress("P", "Orders").behind());
+        assertEquals(
+                0,
+                cluster.admin()
+                        .groups()
+                        .progressOnBroker(group.address(), false)
+                        .consumeStatsList()
+                        .get("P")
+                        .get(0)
+                        .behind());
+        assertEquals(0, cluster.offsets("a", "P", "Orders").get(0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatIsAcknowledgedMovesAlongAndOutlastsARestart(boolean isByKey) {
+        if (isByKey) {
+            admin("updateSubGroup -g P --attributes +order=key -b " + cluster.master("a"));
+        }
+        putOffOneInTwenty();
+        send("");
+
+        cluster.run(MOVE);
+        cluster.stop("b");
+        cluster.start("b");
+
+        assertEquals(List.of(0L, 20L, 40L, 60L), popAll("b", 4));
+    }
+
+    @Test
+    void aMoveKeepsWhatWasOpenWhenItsGroupWasSwitchedToPull() {
+        PoppingGroup group = putOffOneInTwenty();
+        cluster.admin()
+                .groups()
+                .setConsumeMode(
+                        group.address(), new RequestMode("Orders", "P", RequestMode.Mode.PULL, 0));
+
+        cluster.run(MOVE);
+
+        assertEquals(0, cluster.offsets("b", "P", "Orders").get(0));
+    }
+
+    @Test
+    void aSkipRepeatsNothingThatIsAcknowledged() {
+        putOffOneInTwenty();
+        send("");
+
+        admin("skipMessage -g P -t Orders -b a -i 0 -o 0");
+
+        assertEquals(List.of(60L), popAll("a", 1));
+        assertEquals(20, cluster.offsets("a", "P", "Orders").get(0));
+    }
+
+    @Test
+    void aMoveThatWouldLoseTheOffsetsInLightQueuesIsRefused() {
+        sendToLightQueue("%LMQ%a");
+
+        cluster.assertRefused(MOVE, "1 light queues");
+        assertTrue(cluster.admin().growth().topic(cluster.master("b"), "Orders").isEmpty());
+
+        String output = cluster.run(MOVE + " --acceptLoss");
+        assertFalse(output.contains("keeps"), output);
+    }
+
+    @Test
+    void aLightQueueThatAppearsDuringAMoveKeepsTheSourceOpen() {
+        cluster.runUntil("Step 2", MOVE);
+        sendToLightQueue("%LMQ%a");
+
+        cluster.assertRefused(MOVE, "1 light queues");
+        sendToLightQueue("%LMQ%a");
+    }
+
+    @Test
+    void copiesWaitAtTheLimitOnLightQueues() {
+        sendToLightQueue("%LMQ%a");
+        sendToLightQueue("%LMQ%b");
+        String b = cluster.master("b");
+        String setLimit =
+                "updateBrokerConfig -b "
+                        + b
+                        + " -k "
+                        + BrokerConfigKeys.MAX_LIGHT_QUEUES.name()
+                        + " -v ";
+        admin(setLimit + 1);
+        cluster.createTopic("b", "Copies", 1);
+        var jobs = cluster.admin().copyJobs();
+        Supplier<CopyStatus> job = () -> jobs.status(b, "job").orElseThrow();
+
+        jobs.start(
+                b,
+                new CopyOrder(
+                        "job", "a", "Orders", "Copies", false, List.of(new CopyRange(0, 0, 2)), 0));
+
+        Deadline.await(
+                () -> job.get().state().hasEnded() || job.get().problem().contains("light queues"),
+                () -> job.get().toString());
+        assertEquals(1, cluster.admin().growth().topic(b, "Copies").orElseThrow().messages());
+        admin(setLimit + 2);
+        Deadline.await(() -> job.get().copied() == 2, () -> job.get().toString());
+    }
+
+    private PoppingGroup putOffOneInTwenty() {
+        IntStream.range(0, 60).forEach(it -> send(PropertyKeys.SHARDING_KEY + '\1' + it + '\2'));
+        var group = new PoppingGroup(cluster.admin(), cluster.master("a"));
+        for (PoppedMessage popped : group.pop(60)) {
+            if (popped.message().queueOffset() % 20 == 0) {
+                group.putOff(popped, 3_600_000);
+            } else {
+                group.ack(popped);
+            }
+        }
+        return group;
+    }
+
+    private List<Long> popAll(String broker, int atLeast) {
+        var group = new PoppingGroup(cluster.admin(), cluster.master(broker));
+        return Stream.concat(group.pop(atLeast).stream(), group.pop().stream())
+                .map(it -> it.message().queueOffset())
+                .sorted()
+                .toList();
+    }
+
+    private void sendToLightQueue(String name) {
+        send(PropertyKeys.INNER_MULTI_DISPATCH + '\1' + name + '\2');
+        Deadline.await(
+                () ->
+                        cluster.admin()
+                                .growth()
+                                .unfinished(cluster.master("a"), "Orders")
+                                .toString()
+                                .contains("light queues"),
+                () -> "no light queue");
+    }
+
+    private void send(String properties) {
+        var header =
+                new SendMessageRequestHeader(
+                        "S",
+                        "Orders",
+                        "",
+                        0,
+                        0,
+                        0,
+                        1,
+                        0,
+                        0,
+                        false,
+                        SendMessageRequestHeader.NO_LIMIT,
+                        false,
+                        "");
+        var request =
+                RemotingCommand.request(
+                        RequestCode.SEND_MESSAGE_V2, header.asV2(properties), new byte[1]);
+        RemotingCommand answer =
+                cluster.admin()
+                        .connections()
+                        .call(cluster.master("a"), request, Deadline.LONG)
+                        .join();
+        assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+        answer.release();
+    }
+
+    private void admin(String command) {
+        var run =
+                CommandLineRun.in(
+                        Map.of("NAMESRV_ADDR", cluster.nameServers()), command.split(" "));
+        assertEquals(0, run.exitCode(), run::toString);
+    }
+}
