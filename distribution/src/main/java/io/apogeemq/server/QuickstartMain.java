@@ -179,7 +179,8 @@ public final class QuickstartMain {
                                         "brokerIP1=" + LOOPBACK,
                                         "listenPort=" + (usualPortsAreFree ? BROKER_PORT : 0),
                                         "mappedFileSizeCommitLog=" + (256 << 20),
-                                        "storePathRootDir=" + directory.resolve("store")))
+                                        // Only free bytes count: a laptop is often nearly full.
+"diskSpaceWarningLevelRatio=100", "diskSpaceCleanForciblyRatio=100", "storePathRootDir=" + directory.resolve("store")))
                         .resolve();
         boolean isStarted = false;
         try {

@@ -532,6 +532,24 @@ class RetentionTest {
     }
 
     @Test
+    void aHighLimitHoldsDownToTheRoomThatQueuesAndIndexesNeed() {
+        RetentionConfig unlimited = refusingAbove(1.0);
+        store.retention().change(unlimited);
+        files.totalBytes = 1000L << 20;
+        files.usableBytes.set(10L << 20);
+        clock.advance(ROUND);
+        loops.run("retention");
+        assertEquals(0, append(store, "t", 0, "x").queueOffset());
+
+        files.usableBytes.set(unlimited.reserveBytes() - 1L);
+        clock.advance(ROUND);
+        loops.run("retention");
+
+        var refused = assertInstanceOf(AppendOutcome.Refused.class, store.append(message("t", 0, "y")));
+        assertTrue(refused.detail().contains("diskSpaceReserve"), refused.detail());
+    }
+
+    @Test
     void aSmallFileThatFindsNoRoomGetsTheReserveAndMessagesWaitForSpace() throws IOException {
         Path reserve = root.resolve("reserve");
         long bytes = Files.size(reserve);

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Settings of message retention and disk usage, with RocketMQ's names, defaults and limits. All can
+ * Settings of message retention and disk usage, with RocketMQ's names and defaults. All can
  * change at run time.
  */
 public final class RetentionKeys {
@@ -42,11 +42,11 @@ public final class RetentionKeys {
             percent("diskSpaceCleanForciblyRatio", 85)
                     .means(
                             "disk usage above which the oldest files are deleted even if not"
-                                    + " expired; limited to 30 to 85")
+                                    + " expired; at least 30")
                     .build();
     public static final ConfigKey DISK_SPACE_WARNING_LEVEL_RATIO =
             percent("diskSpaceWarningLevelRatio", 90)
-                    .means("disk usage above which messages are rejected; limited to 35 to 90")
+                    .means("disk usage above which messages are rejected; at least 35")
                     .build();
     public static final ConfigKey CLEAN_FILE_FORCIBLY_ENABLE =
             ConfigKey.bool("cleanFileForciblyEnable")
@@ -118,15 +118,15 @@ public final class RetentionKeys {
                 hours(values.text(DELETE_WHEN)),
                 values.duration(CLEAN_RESOURCE_INTERVAL),
                 ratio(values, DISK_MAX_USED_SPACE_RATIO, 10, 95),
-                ratio(values, DISK_SPACE_CLEAN_FORCIBLY_RATIO, 30, 85),
-                ratio(values, DISK_SPACE_WARNING_LEVEL_RATIO, 35, 90),
+                ratio(values, DISK_SPACE_CLEAN_FORCIBLY_RATIO, 30, 100),
+                ratio(values, DISK_SPACE_WARNING_LEVEL_RATIO, 35, 100),
                 values.bool(CLEAN_FILE_FORCIBLY_ENABLE),
                 values.intOf(DELETE_FILE_BATCH_MAX),
                 values.duration(DELETE_COMMIT_LOG_FILES_INTERVAL),
                 (int) values.bytes(DISK_SPACE_RESERVE));
     }
 
-    /** The ratio, limited to RocketMQ's range. */
+    /** The lower bounds are RocketMQ's. */
     private static double ratio(ConfigValues values, ConfigKey key, int min, int max) {
         return Math.max(min, Math.min(max, values.intOf(key))) / 100.0;
     }

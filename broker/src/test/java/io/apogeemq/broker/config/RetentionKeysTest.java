@@ -34,7 +34,7 @@ class RetentionKeysTest {
     }
 
     @Test
-    void limitsRatiosLikeRocketMq() {
+    void raisesLowRatiosLikeRocketMqAndHonoursHighOnes() {
         RetentionConfig low =
                 read(
                         "diskMaxUsedSpaceRatio=1",
@@ -50,7 +50,7 @@ class RetentionKeysTest {
                 List.of(0.10, 0.30, 0.35),
                 List.of(low.cleanRatio(), low.forceRatio(), low.refuseRatio()));
         assertEquals(
-                List.of(0.95, 0.85, 0.90),
+                List.of(0.95, 1.0, 1.0),
                 List.of(high.cleanRatio(), high.forceRatio(), high.refuseRatio()));
     }
 

@@ -1,5 +1,6 @@
 package io.apogeemq.store.retention;
 
+import java.util.List;
 import io.apogeemq.store.append.RefusalReason;
 import io.apogeemq.store.append.WriteGate;
 import io.apogeemq.store.file.StoreFiles;
@@ -28,7 +29,10 @@ public final class DiskSpaceGuard {
      */
     private static final int ROOM_FOR_RESERVE = 3;
 
-    private final StoreFiles files;
+    /** Up to the default limit, a disk has room for queues and indexes in proportion to its size. */
+ private static final double SAFE_RATIO = RetentionConfig.defaults().refuseRatio();
+
+ private final StoreFiles files;
     private final StoreLayout layout;
     private final WriteGate gate;
     private final SpaceReserve reserve;
@@ -126,8 +130,12 @@ public final class DiskSpaceGuard {
                             + (long) ROOM_FOR_RESERVE * config.reserveBytes()
                             + " bytes are free: delete something there");
         }
-        return Optional.empty();
-    }
+        for (DiskUsage disk : List.of(logDisk, rootDisk)) {
+   if (disk.usedRatio() > SAFE_RATIO && disk.usableBytes() < config.reserveBytes()) {
+     return Optional.of("the disk of '" + disk.path() + "' has " + disk.usableBytes() + " bytes left, less than diskSpaceReserve '" + config.reserveBytes() + "': delete something there, then messages are accepted again");
+   }
+ }
+ return Optional.empty(); }
 
     private static String fullText(DiskUsage disk, RetentionConfig config) {
         String next =
