@@ -1,5 +1,6 @@
 package io.apogeemq.common.budget;
 
+import java.util.stream.Stream;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -7,7 +8,7 @@ import java.util.stream.IntStream;
 
 /**
  * What one connection, one user or the whole server holds of a {@link MemoryBudget}. What a connection
- * holds counts for its user, too.
+ * holds counts for its user, too. A limit stops newcomers: who only goes on with its work gets a reserve.
  *
  * <p>Threads: safe for any thread. A limit may be passed by one request for each thread.
  *
@@ -16,8 +17,13 @@ import java.util.stream.IntStream;
 public final class Account {
     private static final Holding[] HOLDINGS = Holding.values();
 
-    private static final int[] POOLED =
-            IntStream.range(0, HOLDINGS.length).filter(i -> HOLDINGS[i].isPooled()).toArray();
+    private static final Holding[] POOLED = Stream.of(HOLDINGS).filter(Holding::isPooled).toArray(Holding[]::new);
+
+    /** Each limit has a reserve of this fraction on top. */
+    private static final int RESERVE_DIVISOR = 16;
+
+    /** Enough for the usual requests of a client or an administrator. */
+    private static final int LITTLE_BYTES = 64 * 1024;
 
     /** Counts and refuses nothing. */
     public static final Account UNLIMITED = new Account(null, null, "");
@@ -26,6 +32,7 @@ public final class Account {
     private final Account parent; // null: this is the server's
     private final String owner;
     private final AtomicLongArray bytes = new AtomicLongArray(HOLDINGS.length);
+ private final AtomicLongArray peaks = new AtomicLongArray(HOLDINGS.length);
 
     Account(MemoryBudget budget, Account parent, String owner) {
         this.budget = budget;
@@ -92,7 +99,8 @@ public final class Account {
     public void add(Holding holding, long more) {
         if (budget != null) {
             for (Account it = payer(holding); it != null; it = it.parent) {
-                it.bytes.addAndGet(holding.ordinal(), more);
+                long held = it.bytes.addAndGet(holding.ordinal(), more);
+ if (held > it.peaks.get(holding.ordinal())) { it.peaks.lazySet(holding.ordinal(), held); }
             }
         }
     }
@@ -104,6 +112,11 @@ public final class Account {
     /** Takes nothing. A refusal is counted and logged. */
     public boolean hasRoom(Holding holding, long more) {
         return refusalOrNull(holding, more) == null;
+    }
+
+    /** The same for one who can wait, so it is no refusal if not. It leaves the reserve alone. */
+    public boolean fits(Holding holding, long more) {
+        return budget == null || payer(holding).passedOrNull(holding, more, false) == null;
     }
 
     /** Whether the user could hold twice as much of this kind. It is no refusal if not. */
@@ -130,42 +143,75 @@ public final class Account {
             return null;
         }
         Account payer = payer(holding);
-        Account user = user();
-        long ofServer = budget.all().bytes(holding);
-        if (ofServer == 0 && holding.admitsOneOfAnySize()) {
+        Refusal refusal = payer.passedOrNull(holding, more, false);
+        return refusal == null || payer.mayGoOn(holding, more) ? null : budget.refused(refusal);
+    }
+
+    private Refusal passedOrNull(Holding holding, long more, boolean withReserve) {
+        if (holding.admitsOneOfAnySize() && isUnused(holding)) {
             return null;
         }
-        Limit passed =
-                Limit.passedOrNull(
-                        budget.limit(holding) - ofServer - more,
-                        user.bytes(holding) + more,
-                        payer.isOfConnection() ? payer.bytes(holding) + more : 0);
-        boolean isOfPool = passed == null && holding.isPooled();
+        long limit = budget.limit(holding);
+        Limit passed = passedInKindOrNull(withReserve ? plusReserve(limit) : limit, holding, more);
+        boolean isOfPool = passed == null && holding.isPooled()
+                && passedInKindOrNull(budget.unpooledBytes(holding), holding, more) != null;
         if (isOfPool) {
-            passed = passedInPoolOrNull(user, payer, more);
+            long pool = budget.poolBytes();
+            passed = passedInPoolOrNull(withReserve ? plusReserve(pool) : pool, more);
         }
-        return passed == null
-                ? null
-                : budget.refused(new Refusal(holding, passed, isOfPool, owner));
+        return passed == null ? null : new Refusal(holding, passed, isOfPool, owner);
+    }
+
+    private Limit passedInKindOrNull(long limit, Holding holding, long more) {
+        return Limit.passedOrNull(limit - budget.all().bytes(holding) - more,
+                user().bytes(holding) + more, isOfConnection() ? bytes(holding) + more : 0);
     }
 
     /** Nobody holds more than all together, so one sum is usually enough. */
-    private Limit passedInPoolOrNull(Account user, Account payer, long more) {
+    private Limit passedInPoolOrNull(long pool, long more) {
         long ofAll = budget.all().pooledBytes() + more;
-        long free = budget.poolBytes() - ofAll;
+        long free = pool - ofAll;
         if (Limit.passedOrNull(free, ofAll, ofAll) == null) {
             return null;
         }
-        return Limit.passedOrNull(
-                free,
-                user.pooledBytes() + more,
-                payer.isOfConnection() ? payer.pooledBytes() + more : 0);
+        return Limit.passedOrNull(free, user().pooledBytes() + more, isOfConnection() ? pooledBytes() + more : 0);
+    }
+
+    private boolean mayGoOn(Holding holding, long more) {
+        boolean isUsual = switch (holding.use()) {
+            case GROWTH -> false;
+            case STANDING -> hasHeld(holding, more);
+            case WORK -> hasHeld(holding, more) || bytes(holding) + more <= LITTLE_BYTES;
+        };
+        return isUsual && (passedOrNull(holding, more, true) == null || user().keepsItsShare(holding, more));
+    }
+
+    private boolean hasHeld(Holding holding, long more) {
+        return bytes(holding) + more <= peaks.get(holding.ordinal());
+    }
+
+    /** A share shrinks when other users come. That must not take from a user what it has been working with. */
+    private boolean keepsItsShare(Holding holding, long more) {
+        Account all = budget.all();
+        return holding.isPooled() && hasHeld(holding, more)
+                && isWithinFirstShare(budget.limit(holding), bytes(holding) + more, all.bytes(holding) + more)
+                && isWithinFirstShare(budget.poolBytes(), pooledBytes() + more, all.pooledBytes() + more);
+    }
+
+    /** The share of a user who is alone. Half of the reserve stays for the others. */
+    private static boolean isWithinFirstShare(long limit, long ofUser, long ofAll) {
+        return Limit.passedOrNull(plusReserve(limit) - ofUser, ofUser, 0) == null
+                && ofAll <= limit + limit / RESERVE_DIVISOR / 2;
+    }
+
+    private static long plusReserve(long limit) {
+        return limit + limit / RESERVE_DIVISOR;
     }
 
     private long pooledBytes() {
         long sum = 0;
-        for (int index : POOLED) {
-            sum += bytes.get(index);
+        for (Holding holding : POOLED) {
+            sum += Math.max(0, bytes(holding) - budget.unpooledBytes(holding));
         }
         return sum;
     }

@@ -10,7 +10,7 @@ public enum Holding {
     QUEUED_WORK("requests that wait for a thread", Memory.HEAP, 1 / 8.0, 8 << 20),
     WAITING_PULLS("waiting pulls and pops", Memory.HEAP, 1 / 4.0),
     CLIENTS("producers, consumers and their subscriptions", Memory.HEAP, 1 / 4.0),
-    GRPC_CALLS("gRPC calls and clients", Memory.HEAP, 1 / 3.0),
+    GRPC_CALLS("gRPC calls", Memory.HEAP, 1 / 3.0),
     HTTP("HTTP requests and their answers", Memory.HEAP, 1 / 4.0),
     SESSIONS("console sessions and their lists", Memory.LASTING, 1 / 4.0),
     LOCKS("queue locks", Memory.LASTING, 1 / 8.0),
@@ -36,6 +36,16 @@ public enum Holding {
         BRIEF,
         /** Outside the heap. */
         DIRECT
+    }
+
+    /** What more of a kind means, which decides who gets it at the limit. */
+    enum Use {
+        /** Something new is added. Nobody gets it. */
+        GROWTH,
+        /** Clients give it back and take it again. They get as much as they had. */
+        STANDING,
+        /** A request or message is under way. Clients get as much as they had, and everybody gets a little. */
+        WORK
     }
 
     private final String text;
@@ -71,6 +81,14 @@ public enum Holding {
     /** Whether it also counts towards the limit that these kinds have together. */
     public boolean isPooled() {
         return memory == Memory.HEAP || memory == Memory.LASTING;
+    }
+
+    Use use() {
+        return switch (this) {
+            case CONNECTIONS, SESSIONS, TOPICS, GROUPS -> Use.GROWTH;
+            case WAITING_PULLS, CLIENTS, LOCKS -> Use.STANDING;
+            case QUEUED_WORK, GRPC_CALLS, HTTP, LEASES, TRANSACTIONS, REQUESTS, PARSING, FRAMES, STALLED_READS, WAITING_SENDS, ANSWERS -> Use.WORK;
+        };
     }
 
     /** One request may exceed the limit while there is no other. Otherwise a small server could never take it. */

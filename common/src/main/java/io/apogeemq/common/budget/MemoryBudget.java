@@ -62,6 +62,11 @@ public final class MemoryBudget {
         return poolBytes;
     }
 
+    /** The part of a kind that is outside the pool, so that idle clients can't take all room for work. */
+    long unpooledBytes(Holding holding) {
+        return holding.use() == Holding.Use.WORK ? limit(holding) / 8 : 0;
+    }
+
     /** Only for a name that the peer has proven. */
     public Account ofUser(String name) {
         return account("user '" + name + "'");

@@ -60,8 +60,34 @@ class MemoryBudgetTest {
 
         long taken = pooled.stream().mapToLong(it -> fill(hog, it)).sum();
 
-        assertEquals(96 * MIB, taken);
+        long unpooled = pooled.stream().mapToLong(budget::unpooledBytes).sum();
+ assertEquals(96 * MIB + unpooled * 3 / 4, taken, 8 * KIB);
         pooled.forEach(it -> assertNull(budget.ofUser("b").refusalOrNull(it, MIB)));
+    }
+
+    @Test
+    void aConnectionGetsAgainWhatItHadAlthoughNewcomersHaveTakenIt() {
+        Account user = budget.ofUser("a");
+        Account working = user.newConnection();
+        working.charge(Holding.WAITING_PULLS, MIB).release();
+
+        fill(user, Holding.WAITING_PULLS);
+        fill(budget.ofUser("b"), Holding.CLIENTS);
+
+        assertEquals(0, fill(user.newConnection(), Holding.WAITING_PULLS));
+        assertEquals(MIB, fill(working, Holding.WAITING_PULLS));
+    }
+
+    @Test
+    void aUserWhoTakesAgainAllThatItEverHadStillLeavesRoom() {
+        Account hog = budget.ofUser("a");
+        List<Account> connections = Stream.generate(hog::newConnection).limit(5).toList();
+        List<Holding> kinds = List.of(Holding.WAITING_PULLS, Holding.CLIENTS, Holding.LOCKS);
+        connections.forEach(it -> kinds.forEach(kind -> it.giveBack(kind, fill(it, kind))));
+
+        connections.forEach(it -> kinds.forEach(kind -> fill(it, kind)));
+
+        kinds.forEach(kind -> assertNull(budget.ofUser("b").refusalOrNull(kind, 4 * MIB)));
     }
 
     @Test
@@ -90,7 +116,7 @@ class MemoryBudgetTest {
     }
 
     @Test
-    void randomChargesNeverPassALimitAndAreAllReleased() {
+    void randomChargesNeverPassALimitWithItsReserveAndAreAllReleased() {
         long seed = Long.getLong("seed", System.nanoTime());
         System.out.println("seed " + seed);
         Random random = new Random(seed);
@@ -109,9 +135,10 @@ class MemoryBudgetTest {
             } else if (account.hasRoom(holding, bytes)) {
                 charges.add(account.charge(holding, bytes));
             }
-            assertTrue(budget.all().bytes(holding) <= budget.limit(holding), "seed " + seed);
+            assertTrue(budget.all().bytes(holding) <= budget.limit(holding) * 17 / 16, "seed " + seed);
             assertTrue(
-                    pooled.stream().mapToLong(budget.all()::bytes).sum() <= 128 * MIB,
+                    pooled.stream().mapToLong(budget.all()::bytes).sum() <= (128 + 8 + 30) * MIB, // with the reserve and the room for work
+
                     "seed " + seed);
         }
         assertFalse(budget.refusals().isEmpty(), "seed " + seed);
