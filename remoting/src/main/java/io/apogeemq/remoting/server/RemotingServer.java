@@ -29,6 +29,7 @@ public final class RemotingServer implements Server {
     private final ServerConfig config;
     private final EventLoops loops;
     private final RequestDispatcher dispatcher;
+private final SpareConnections spare;
     private final List<Channel> listening = new ArrayList<>();
     private final ChannelGroup connections =
             new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
@@ -45,6 +46,7 @@ public final class RemotingServer implements Server {
         this.config = config;
         this.loops = loops;
         this.dispatcher = new RequestDispatcher(processors, listener);
+this.spare = new SpareConnections(dispatcher);
     }
 
     /**
@@ -60,8 +62,7 @@ public final class RemotingServer implements Server {
                                     loops,
                                     new InetSocketAddress(config.bindAddress(), port),
                                     config.connection(),
-                                    dispatcher,
-                                    this::admit)
+                                    channel -> admit(channel) ? dispatcher : spare)
                             .awaitUninterruptibly();
             if (!bound.isSuccess()) {
                 stopListening();
@@ -122,7 +123,8 @@ public final class RemotingServer implements Server {
     @Override
     public void close() {
         stopListening();
-        connections.close().awaitUninterruptibly();
+        spare.close();
+connections.close().awaitUninterruptibly();
     }
 
     private void stopListening() {

@@ -8,8 +8,8 @@ import java.util.List;
  *
  * @param bindAddress local address, {@code 0.0.0.0} for all
  * @param ports ports to listen on; 0 for any free port
- * @param maxConnections limit for all servers of the process; further connections are closed at
- *     once
+ * @param maxConnections limit for all servers of the process; further ones serve only
+ *     administrators
  */
 public record ServerConfig(
         String bindAddress, List<Integer> ports, int maxConnections, ConnectionOptions connection) {

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.transport;
 
+import java.util.function.Function;
 import io.apogeemq.remoting.tls.TlsServer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -23,17 +24,16 @@ public final class Channels {
     /**
      * Starts listening.
      *
-     * @param admit called for each new connection; false closes it
+     * @param admit chooses who serves a new connection
      */
     public static ChannelFuture listen(
             EventLoops loops,
             InetSocketAddress address,
             ConnectionOptions options,
-            RequestReceiver receiver,
-            Predicate<Channel> admit) {
+            Function<Channel, RequestReceiver> admit) {
         return listener(loops)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark(options))
-                .childHandler(accepting(loops, options, receiver, admit))
+                .childHandler(accepting(loops, options, admit))
                 .bind(address);
     }
 
@@ -47,28 +47,21 @@ public final class Channels {
                 .setAllocator(loops.allocator())
                 .setWriteBufferWaterMark(waterMark(options))
                 .setOption(ChannelOption.TCP_NODELAY, true);
-        accepted.pipeline().addLast(accepting(loops, options, receiver, any -> true));
+        accepted.pipeline().addLast(accepting(loops, options, any -> receiver));
     }
 
     private static ChannelInitializer<Channel> accepting(
             EventLoops loops,
             ConnectionOptions options,
-            RequestReceiver receiver,
-            Predicate<Channel> admit) {
+            Function<Channel, RequestReceiver> admit) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                if (admit.test(channel)) {
-                    equip(
-                            channel,
-                            (InetSocketAddress) channel.remoteAddress(),
-                            loops,
-                            options,
-                            receiver,
-                            true);
+                if (channel.remoteAddress() instanceof InetSocketAddress peer) {
+ equip(channel, peer, loops, options, admit.apply(channel), true);
                     loops.tls().addTo(channel, TlsServer.Protocol.REMOTING);
                 } else {
-                    channel.close();
+                    channel.close(); // it has gone already
                 }
             }
         };

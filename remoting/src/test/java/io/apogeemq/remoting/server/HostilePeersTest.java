@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.server;
 
+import io.apogeemq.remoting.code.RequestCode;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -330,7 +331,8 @@ class HostilePeersTest {
                 Socket three = connect()) {
             await().until(() -> server.connections() == 3);
             try (Socket four = connect()) {
-                assertTrue(isClosedByPeer(four));
+                four.getOutputStream().write(frame(RequestCode.HEART_BEAT, 1));
+assertTrue(isClosedByPeer(four));
             }
             assertTrue(one.isConnected() && two.isConnected() && three.isConnected());
             assertEquals(3, server.connections());
@@ -373,7 +375,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void closesConnectionsBeyondTheLimitAtOnce() throws Exception {
+    void closesClientsBeyondTheLimitAtOnceAndKeepsAnAdministrator() throws Exception {
         List<Socket> sockets = new ArrayList<>();
         try {
             for (int i = 0; i < 20; i++) {
@@ -382,7 +384,18 @@ class HostilePeersTest {
             await().until(() -> server.connections() == 20);
             Socket oneTooMany = connect();
             sockets.add(oneTooMany);
-            assertTrue(isClosedByPeer(oneTooMany));
+            oneTooMany.getOutputStream().write(frame(RequestCode.HEART_BEAT, 1));
+ assertEquals(ResponseCode.SYSTEM_BUSY, readFrame(oneTooMany).code());
+ assertTrue(isClosedByPeer(oneTooMany));
+
+ Socket administrator = connect();
+ sockets.add(administrator);
+ for (int i = 0; i < 2 * SpareConnections.PLACES; i++) {
+    administrator.getOutputStream().write(frame(RequestCode.GET_BROKER_CONFIG, i));
+    assertEquals(i, readFrame(administrator).opaque());
+    sockets.add(connect());
+ }
+ assertTrue(isClosedByPeer(sockets.get(sockets.indexOf(administrator) + 1)));
         } finally {
             for (Socket socket : sockets) {
                 socket.close();

@@ -35,7 +35,7 @@ final class EchoPort implements RequestReceiver, AutoCloseable {
         loops = new EventLoops("echo", 2, transport, TlsSettings.of(settings));
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         listening =
-                Channels.listen(loops, address, ConnectionOptions.DEFAULT, this, channel -> true)
+                Channels.listen(loops, address, ConnectionOptions.DEFAULT, channel -> this)
                         .syncUninterruptibly()
                         .channel();
     }

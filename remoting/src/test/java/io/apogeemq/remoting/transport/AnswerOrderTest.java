@@ -73,8 +73,7 @@ class AnswerOrderTest {
                                 loops,
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 ConnectionOptions.DEFAULT,
-                                new BrokenLog(),
-                                channel -> true)
+                                channel -> new BrokenLog())
                         .sync()
                         .channel();
         try (Socket peer = new Socket()) {

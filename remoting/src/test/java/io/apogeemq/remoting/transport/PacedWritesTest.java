@@ -73,10 +73,7 @@ class PacedWritesTest {
                                 loops,
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 ConnectionOptions.DEFAULT,
-                                new Log(),
-                                channel -> {
-                                    accepted = channel;
-                                    return true;
+                                channel -> { accepted = channel; return new Log();
                                 })
                         .syncUninterruptibly()
                         .channel();
