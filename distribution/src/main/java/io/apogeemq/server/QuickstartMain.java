@@ -180,7 +180,9 @@ public final class QuickstartMain {
                                         "listenPort=" + (usualPortsAreFree ? BROKER_PORT : 0),
                                         "mappedFileSizeCommitLog=" + (256 << 20),
                                         // Only free bytes count: a laptop is often nearly full.
-"diskSpaceWarningLevelRatio=100", "diskSpaceCleanForciblyRatio=100", "storePathRootDir=" + directory.resolve("store")))
+                                        "diskSpaceWarningLevelRatio=100",
+                                        "diskSpaceCleanForciblyRatio=100",
+                                        "storePathRootDir=" + directory.resolve("store")))
                         .resolve();
         boolean isStarted = false;
         try {

@@ -545,7 +545,8 @@ class RetentionTest {
         clock.advance(ROUND);
         loops.run("retention");
 
-        var refused = assertInstanceOf(AppendOutcome.Refused.class, store.append(message("t", 0, "y")));
+        var refused =
+                assertInstanceOf(AppendOutcome.Refused.class, store.append(message("t", 0, "y")));
         assertTrue(refused.detail().contains("diskSpaceReserve"), refused.detail());
     }
 

@@ -16,6 +16,7 @@ import io.apogeemq.grpc.call.Client;
 import io.apogeemq.grpc.call.Peers;
 import io.apogeemq.grpc.call.RequestReader;
 import io.apogeemq.grpc.call.Rpcs;
+import io.apogeemq.grpc.call.Uploads;
 import io.apogeemq.grpc.cluster.BrokerConnections;
 import io.apogeemq.grpc.cluster.BrokerTrust;
 import io.apogeemq.grpc.cluster.Cluster;
@@ -62,7 +63,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class GatewayServer {
     private static final int MAX_CALLS_OF_A_CONNECTION = 4096;
-    private static final int WINDOW_BYTES = 1024 * 1024;
     private static final int RESET_WINDOW_SECONDS = 10;
     private static final int PING_SECONDS = 30;
     private static final Duration DRAIN = Duration.ofSeconds(2);
@@ -101,7 +101,13 @@ final class GatewayServer {
                         new RemotingLookups(new NameServers(config.nameServers(), ofLookups))
                                 .table(),
                         ConnectionListener.NONE);
-        this.peers = new Peers(new Cluster(routes, home), this::connect, workers, budget());
+        this.peers =
+                new Peers(
+                        new Cluster(routes, home),
+                        this::connect,
+                        workers,
+                        budget(),
+                        maxRequestBytes());
         this.server = start(rpcs(config.maxMessageBytes()));
         this.sweeps =
                 loops.group()
@@ -171,7 +177,7 @@ final class GatewayServer {
                                     .with(io.grpc.Codec.Identity.NONE, false))
                     .maxInboundMessageSize(maxRequestBytes())
                     .maxConcurrentCallsPerConnection(MAX_CALLS_OF_A_CONNECTION)
-                    .flowControlWindow(WINDOW_BYTES)
+                    .flowControlWindow(Uploads.FIRST_WINDOW_BYTES)
                     // All calls of a client may reach their deadline together.
                     .maxRstFramesPerWindow(MAX_CALLS_OF_A_CONNECTION, RESET_WINDOW_SECONDS)
                     .handshakeTimeout(PING_SECONDS, TimeUnit.SECONDS)

@@ -197,8 +197,10 @@ final class RuntimeTable {
         }
         String heldBy = store.retention().holds().blockers();
         rows.put("apogee.logHeldBy", heldBy.isEmpty() ? "nothing" : heldBy);
-        rows.put("apogee.diskFreeBytes", Long.toString(Math.min(logDisk.usableBytes(), rootDisk.usableBytes())));
-rows.put("commitLogDiskRatio", ratio(logDisk));
+        rows.put(
+                "apogee.diskFreeBytes",
+                Long.toString(Math.min(logDisk.usableBytes(), rootDisk.usableBytes())));
+        rows.put("commitLogDiskRatio", ratio(logDisk));
         rows.put("commitLogDiskRatio_" + logDisk.path(), ratio(logDisk));
         rows.put("consumeQueueDiskRatio", ratio(rootDisk));
         rows.put(

@@ -1,10 +1,9 @@
 package io.apogeemq.common.budget;
 
-import java.util.stream.Stream;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What one connection, one user or the whole server holds of a {@link MemoryBudget}. What a connection
@@ -17,7 +16,8 @@ import java.util.stream.IntStream;
 public final class Account {
     private static final Holding[] HOLDINGS = Holding.values();
 
-    private static final Holding[] POOLED = Stream.of(HOLDINGS).filter(Holding::isPooled).toArray(Holding[]::new);
+    private static final Holding[] POOLED =
+            Stream.of(HOLDINGS).filter(Holding::isPooled).toArray(Holding[]::new);
 
     /** Each limit has a reserve of this fraction on top. */
     private static final int RESERVE_DIVISOR = 16;
@@ -32,7 +32,7 @@ public final class Account {
     private final Account parent; // null: this is the server's
     private final String owner;
     private final AtomicLongArray bytes = new AtomicLongArray(HOLDINGS.length);
- private final AtomicLongArray peaks = new AtomicLongArray(HOLDINGS.length);
+    private final AtomicLongArray peaks = new AtomicLongArray(HOLDINGS.length);
 
     Account(MemoryBudget budget, Account parent, String owner) {
         this.budget = budget;
@@ -100,7 +100,9 @@ public final class Account {
         if (budget != null) {
             for (Account it = payer(holding); it != null; it = it.parent) {
                 long held = it.bytes.addAndGet(holding.ordinal(), more);
- if (held > it.peaks.get(holding.ordinal())) { it.peaks.lazySet(holding.ordinal(), held); }
+                if (held > it.peaks.get(holding.ordinal())) {
+                    it.peaks.lazySet(holding.ordinal(), held);
+                }
             }
         }
     }
@@ -153,8 +155,10 @@ public final class Account {
         }
         long limit = budget.limit(holding);
         Limit passed = passedInKindOrNull(withReserve ? plusReserve(limit) : limit, holding, more);
-        boolean isOfPool = passed == null && holding.isPooled()
-                && passedInKindOrNull(budget.unpooledBytes(holding), holding, more) != null;
+        boolean isOfPool =
+                passed == null
+                        && holding.isPooled()
+                        && passedInKindOrNull(budget.unpooledBytes(holding), holding, more) != null;
         if (isOfPool) {
             long pool = budget.poolBytes();
             passed = passedInPoolOrNull(withReserve ? plusReserve(pool) : pool, more);
@@ -163,8 +167,10 @@ public final class Account {
     }
 
     private Limit passedInKindOrNull(long limit, Holding holding, long more) {
-        return Limit.passedOrNull(limit - budget.all().bytes(holding) - more,
-                user().bytes(holding) + more, isOfConnection() ? bytes(holding) + more : 0);
+        return Limit.passedOrNull(
+                limit - budget.all().bytes(holding) - more,
+                user().bytes(holding) + more,
+                isOfConnection() ? bytes(holding) + more : 0);
     }
 
     /** Nobody holds more than all together, so one sum is usually enough. */
@@ -174,16 +180,20 @@ public final class Account {
         if (Limit.passedOrNull(free, ofAll, ofAll) == null) {
             return null;
         }
-        return Limit.passedOrNull(free, user().pooledBytes() + more, isOfConnection() ? pooledBytes() + more : 0);
+        return Limit.passedOrNull(
+                free, user().pooledBytes() + more, isOfConnection() ? pooledBytes() + more : 0);
     }
 
     private boolean mayGoOn(Holding holding, long more) {
-        boolean isUsual = switch (holding.use()) {
-            case GROWTH -> false;
-            case STANDING -> hasHeld(holding, more);
-            case WORK -> hasHeld(holding, more) || bytes(holding) + more <= LITTLE_BYTES;
-        };
-        return isUsual && (passedOrNull(holding, more, true) == null || user().keepsItsShare(holding, more));
+        boolean isUsual =
+                switch (holding.use()) {
+                    case GROWTH -> false;
+                    case STANDING -> hasHeld(holding, more);
+                    case WORK -> hasHeld(holding, more) || bytes(holding) + more <= LITTLE_BYTES;
+                };
+        return isUsual
+                && (passedOrNull(holding, more, true) == null
+                        || user().keepsItsShare(holding, more));
     }
 
     private boolean hasHeld(Holding holding, long more) {
@@ -193,9 +203,12 @@ public final class Account {
     /** A share shrinks when other users come. That must not take from a user what it has been working with. */
     private boolean keepsItsShare(Holding holding, long more) {
         Account all = budget.all();
-        return holding.isPooled() && hasHeld(holding, more)
-                && isWithinFirstShare(budget.limit(holding), bytes(holding) + more, all.bytes(holding) + more)
-                && isWithinFirstShare(budget.poolBytes(), pooledBytes() + more, all.pooledBytes() + more);
+        return holding.isPooled()
+                && hasHeld(holding, more)
+                && isWithinFirstShare(
+                        budget.limit(holding), bytes(holding) + more, all.bytes(holding) + more)
+                && isWithinFirstShare(
+                        budget.poolBytes(), pooledBytes() + more, all.pooledBytes() + more);
     }
 
     /** The share of a user who is alone. Half of the reserve stays for the others. */

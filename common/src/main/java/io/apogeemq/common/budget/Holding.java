@@ -87,7 +87,18 @@ public enum Holding {
         return switch (this) {
             case CONNECTIONS, SESSIONS, TOPICS, GROUPS -> Use.GROWTH;
             case WAITING_PULLS, CLIENTS, LOCKS -> Use.STANDING;
-            case QUEUED_WORK, GRPC_CALLS, HTTP, LEASES, TRANSACTIONS, REQUESTS, PARSING, FRAMES, STALLED_READS, WAITING_SENDS, ANSWERS -> Use.WORK;
+            case QUEUED_WORK,
+                    GRPC_CALLS,
+                    HTTP,
+                    LEASES,
+                    TRANSACTIONS,
+                    REQUESTS,
+                    PARSING,
+                    FRAMES,
+                    STALLED_READS,
+                    WAITING_SENDS,
+                    ANSWERS ->
+                    Use.WORK;
         };
     }
 

@@ -61,7 +61,7 @@ class MemoryBudgetTest {
         long taken = pooled.stream().mapToLong(it -> fill(hog, it)).sum();
 
         long unpooled = pooled.stream().mapToLong(budget::unpooledBytes).sum();
- assertEquals(96 * MIB + unpooled * 3 / 4, taken, 8 * KIB);
+        assertEquals(96 * MIB + unpooled * 3 / 4, taken, 8 * KIB);
         pooled.forEach(it -> assertNull(budget.ofUser("b").refusalOrNull(it, MIB)));
     }
 
@@ -135,10 +135,11 @@ class MemoryBudgetTest {
             } else if (account.hasRoom(holding, bytes)) {
                 charges.add(account.charge(holding, bytes));
             }
-            assertTrue(budget.all().bytes(holding) <= budget.limit(holding) * 17 / 16, "seed " + seed);
             assertTrue(
-                    pooled.stream().mapToLong(budget.all()::bytes).sum() <= (128 + 8 + 30) * MIB, // with the reserve and the room for work
-
+                    budget.all().bytes(holding) <= budget.limit(holding) * 17 / 16, "seed " + seed);
+            assertTrue(
+                    pooled.stream().mapToLong(budget.all()::bytes).sum()
+                            <= (128 + 8 + 30) * MIB, // with the reserve and the room for work
                     "seed " + seed);
         }
         assertFalse(budget.refusals().isEmpty(), "seed " + seed);

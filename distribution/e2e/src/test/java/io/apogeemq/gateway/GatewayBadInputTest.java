@@ -257,16 +257,17 @@ class GatewayBadInputTest {
             long most = 0;
             int sent = 0;
             while (!hog.hasHeaders()) { // of a refusal
-                hog.beginRequest(hog.open(SEND), 5 * MIB, 4 * MIB);
+                hog.beginRequest(hog.open(SEND), 5 * MIB, 48 * 1024);
                 sent++;
                 most = Math.max(most, gateway.usage().bytes());
                 assertTrue(
-                        4L * MIB * sent < Runtime.getRuntime().maxMemory() / 4,
+                        48L * 1024 * sent < Runtime.getRuntime().maxMemory() / 4,
                         "nothing is refused");
             }
 
+            long ofClient = 8192;
             assertTrue(
-                    most <= Math.max(10 * MIB, Runtime.getRuntime().maxMemory() / 6),
+                    most - ofClient <= Math.max(10 * MIB, Runtime.getRuntime().maxMemory() / 6),
                     most + " bytes");
             client.send(withBody("T", MIB));
         }

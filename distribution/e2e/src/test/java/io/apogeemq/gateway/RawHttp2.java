@@ -103,15 +103,13 @@ final class RawHttp2 implements AutoCloseable {
                         .array());
     }
 
-    /** Announces a request and sends a part of it, and returns when the server has taken that. */
+    /** Announces a request and sends a part of its first window, and returns when the server has taken that. */
     void beginRequest(int stream, int announcedBytes, int sentBytes) throws IOException {
         write(DATA, 0, stream, ByteBuffer.allocate(5).put((byte) 0).putInt(announcedBytes).array());
         for (int frames = 1; frames <= sentBytes / MAX_FRAME_BYTES && !hasHeaders; frames++) {
             write(DATA, 0, stream, new byte[MAX_FRAME_BYTES]);
-            if (frames % 16 == 0) { // stays within the server's window
-                assertEquals(ALIVE, awaitHandled());
-            }
         }
+        assertEquals(ALIVE, awaitHandled());
     }
 
     void reset(int stream) throws IOException {

@@ -29,7 +29,7 @@ public final class RemotingServer implements Server {
     private final ServerConfig config;
     private final EventLoops loops;
     private final RequestDispatcher dispatcher;
-private final SpareConnections spare;
+    private final SpareConnections spare;
     private final List<Channel> listening = new ArrayList<>();
     private final ChannelGroup connections =
             new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
@@ -46,7 +46,7 @@ private final SpareConnections spare;
         this.config = config;
         this.loops = loops;
         this.dispatcher = new RequestDispatcher(processors, listener);
-this.spare = new SpareConnections(dispatcher);
+        this.spare = new SpareConnections(dispatcher);
     }
 
     /**
@@ -124,7 +124,7 @@ this.spare = new SpareConnections(dispatcher);
     public void close() {
         stopListening();
         spare.close();
-connections.close().awaitUninterruptibly();
+        connections.close().awaitUninterruptibly();
     }
 
     private void stopListening() {

@@ -1,18 +1,19 @@
 package io.apogeemq.remoting.server;
 
-import java.net.InetAddress;
 import io.apogeemq.remoting.code.RequestCode;
-import java.util.Collections;
-import java.util.Optional;
-import java.util.Map;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.transport.ChannelConnection;
+import io.apogeemq.remoting.transport.RequestReceiver;
+import java.net.InetAddress;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import io.apogeemq.remoting.transport.RequestReceiver;
-import io.apogeemq.remoting.transport.ChannelConnection;
-import io.apogeemq.remoting.code.ResponseCode;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+
 /**
  * Lets administrators and other servers in while clients have all connections. Only its requests tell who a
  * peer is. So a few connections beyond the limit are served until one begins to produce or consume.
@@ -38,7 +39,9 @@ final class SpareConnections implements RequestReceiver {
     public void onOpen(ChannelConnection connection) {
         server.onOpen(connection);
         displacedBy(connection).ifPresent(ChannelConnection::close);
-        connection.ioThread().schedule(() -> closeIfSilent(connection), SILENT_SECONDS, TimeUnit.SECONDS);
+        connection
+                .ioThread()
+                .schedule(() -> closeIfSilent(connection), SILENT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** The address with the most connections gives one up: a silent one, or else the longest idle. */
@@ -48,10 +51,11 @@ final class SpareConnections implements RequestReceiver {
             Map<InetAddress, Integer> counts = new HashMap<>();
             open.keySet().forEach(it -> counts.merge(addressOf(it), 1, Integer::sum));
             int most = Collections.max(counts.values());
-            displaced = open.entrySet().stream()
-                    .filter(it -> counts.get(addressOf(it.getKey())) == most)
-                    .min(Map.Entry.comparingByValue())
-                    .map(Map.Entry::getKey);
+            displaced =
+                    open.entrySet().stream()
+                            .filter(it -> counts.get(addressOf(it.getKey())) == most)
+                            .min(Map.Entry.comparingByValue())
+                            .map(Map.Entry::getKey);
             displaced.ifPresent(open::remove);
         }
         open.put(newcomer, false);
@@ -82,9 +86,11 @@ final class SpareConnections implements RequestReceiver {
             return;
         }
         if (!request.isOneway()) {
-            RemotingCommand busy = RemotingCommand.response(ResponseCode.SYSTEM_BUSY,
-                    "[OVERLOAD]system busy: the server has no room for more connections from this address;"
-                            + " use fewer, try again later, or give the server a larger -Xmx and ulimit -n");
+            RemotingCommand busy =
+                    RemotingCommand.response(
+                            ResponseCode.SYSTEM_BUSY,
+                            "[OVERLOAD]system busy: the server has no room for more connections from this address;"
+                                    + " use fewer, try again later, or give the server a larger -Xmx and ulimit -n");
             busy.answer(request.opaque(), request.encoding());
             connection.send(busy);
         }
@@ -93,8 +99,14 @@ final class SpareConnections implements RequestReceiver {
 
     private static boolean producesOrConsumes(int code) {
         return switch (code) {
-            case RequestCode.HEART_BEAT, RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE, RequestCode.POP_MESSAGE,
-                    RequestCode.POP_LITE_MESSAGE, RequestCode.NOTIFICATION, RequestCode.LITE_SUBSCRIPTION_CTL -> true;
+            case RequestCode.HEART_BEAT,
+                    RequestCode.PULL_MESSAGE,
+                    RequestCode.LITE_PULL_MESSAGE,
+                    RequestCode.POP_MESSAGE,
+                    RequestCode.POP_LITE_MESSAGE,
+                    RequestCode.NOTIFICATION,
+                    RequestCode.LITE_SUBSCRIPTION_CTL ->
+                    true;
             default -> RequestCode.carriesMessages(code);
         };
     }

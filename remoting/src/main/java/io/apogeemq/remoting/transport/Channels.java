@@ -1,6 +1,5 @@
 package io.apogeemq.remoting.transport;
 
-import java.util.function.Function;
 import io.apogeemq.remoting.tls.TlsServer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -13,7 +12,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /** Opens listening and client channels with their options. */
 public final class Channels {
@@ -51,14 +50,12 @@ public final class Channels {
     }
 
     private static ChannelInitializer<Channel> accepting(
-            EventLoops loops,
-            ConnectionOptions options,
-            Function<Channel, RequestReceiver> admit) {
+            EventLoops loops, ConnectionOptions options, Function<Channel, RequestReceiver> admit) {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
                 if (channel.remoteAddress() instanceof InetSocketAddress peer) {
- equip(channel, peer, loops, options, admit.apply(channel), true);
+                    equip(channel, peer, loops, options, admit.apply(channel), true);
                     loops.tls().addTo(channel, TlsServer.Protocol.REMOTING);
                 } else {
                     channel.close(); // it has gone already

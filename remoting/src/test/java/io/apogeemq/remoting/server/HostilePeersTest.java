@@ -1,6 +1,5 @@
 package io.apogeemq.remoting.server;
 
-import io.apogeemq.remoting.code.RequestCode;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +9,7 @@ import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.FrameDecoder;
@@ -332,7 +332,7 @@ class HostilePeersTest {
             await().until(() -> server.connections() == 3);
             try (Socket four = connect()) {
                 four.getOutputStream().write(frame(RequestCode.HEART_BEAT, 1));
-assertTrue(isClosedByPeer(four));
+                assertTrue(isClosedByPeer(four));
             }
             assertTrue(one.isConnected() && two.isConnected() && three.isConnected());
             assertEquals(3, server.connections());
@@ -385,17 +385,17 @@ assertTrue(isClosedByPeer(four));
             Socket oneTooMany = connect();
             sockets.add(oneTooMany);
             oneTooMany.getOutputStream().write(frame(RequestCode.HEART_BEAT, 1));
- assertEquals(ResponseCode.SYSTEM_BUSY, readFrame(oneTooMany).code());
- assertTrue(isClosedByPeer(oneTooMany));
+            assertEquals(ResponseCode.SYSTEM_BUSY, readFrame(oneTooMany).code());
+            assertTrue(isClosedByPeer(oneTooMany));
 
- Socket administrator = connect();
- sockets.add(administrator);
- for (int i = 0; i < 2 * SpareConnections.PLACES; i++) {
-    administrator.getOutputStream().write(frame(RequestCode.GET_BROKER_CONFIG, i));
-    assertEquals(i, readFrame(administrator).opaque());
-    sockets.add(connect());
- }
- assertTrue(isClosedByPeer(sockets.get(sockets.indexOf(administrator) + 1)));
+            Socket administrator = connect();
+            sockets.add(administrator);
+            for (int i = 0; i < 2 * SpareConnections.PLACES; i++) {
+                administrator.getOutputStream().write(frame(RequestCode.GET_BROKER_CONFIG, i));
+                assertEquals(i, readFrame(administrator).opaque());
+                sockets.add(connect());
+            }
+            assertTrue(isClosedByPeer(sockets.get(sockets.indexOf(administrator) + 1)));
         } finally {
             for (Socket socket : sockets) {
                 socket.close();

@@ -73,7 +73,9 @@ class PacedWritesTest {
                                 loops,
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                                 ConnectionOptions.DEFAULT,
-                                channel -> { accepted = channel; return new Log();
+                                channel -> {
+                                    accepted = channel;
+                                    return new Log();
                                 })
                         .syncUninterruptibly()
                         .channel();

@@ -1,11 +1,11 @@
 package io.apogeemq.store.retention;
 
-import java.util.List;
 import io.apogeemq.store.append.RefusalReason;
 import io.apogeemq.store.append.WriteGate;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -30,9 +30,9 @@ public final class DiskSpaceGuard {
     private static final int ROOM_FOR_RESERVE = 3;
 
     /** Up to the default limit, a disk has room for queues and indexes in proportion to its size. */
- private static final double SAFE_RATIO = RetentionConfig.defaults().refuseRatio();
+    private static final double SAFE_RATIO = RetentionConfig.defaults().refuseRatio();
 
- private final StoreFiles files;
+    private final StoreFiles files;
     private final StoreLayout layout;
     private final WriteGate gate;
     private final SpaceReserve reserve;
@@ -131,11 +131,19 @@ public final class DiskSpaceGuard {
                             + " bytes are free: delete something there");
         }
         for (DiskUsage disk : List.of(logDisk, rootDisk)) {
-   if (disk.usedRatio() > SAFE_RATIO && disk.usableBytes() < config.reserveBytes()) {
-     return Optional.of("the disk of '" + disk.path() + "' has " + disk.usableBytes() + " bytes left, less than diskSpaceReserve '" + config.reserveBytes() + "': delete something there, then messages are accepted again");
-   }
- }
- return Optional.empty(); }
+            if (disk.usedRatio() > SAFE_RATIO && disk.usableBytes() < config.reserveBytes()) {
+                return Optional.of(
+                        "the disk of '"
+                                + disk.path()
+                                + "' has "
+                                + disk.usableBytes()
+                                + " bytes left, less than diskSpaceReserve '"
+                                + config.reserveBytes()
+                                + "': delete something there, then messages are accepted again");
+            }
+        }
+        return Optional.empty();
+    }
 
     private static String fullText(DiskUsage disk, RetentionConfig config) {
         String next =

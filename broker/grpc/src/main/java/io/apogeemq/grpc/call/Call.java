@@ -13,6 +13,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import io.apogeemq.remoting.transport.RemotingException;
+import io.grpc.MethodDescriptor.MethodType;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,33 +45,34 @@ public final class Call {
     private boolean isOver;
 
     /** @param deadline null if the client has set none */
-    Call(Peer peer, Client client, Forwarded identity, io.grpc.Deadline deadline) {
+    Call(Peer peer, Client client, Forwarded identity, MethodType type, io.grpc.Deadline deadline) {
         this(
                 peer,
                 client,
                 identity,
+                type,
                 deadline == null
                         ? USUAL_NANOS
                         : Math.min(LONGEST_NANOS, deadline.timeRemaining(TimeUnit.NANOSECONDS))
                                 - MARGIN_NANOS);
     }
 
-    private Call(Peer peer, Client client, Forwarded identity, long nanos) {
+    private Call(Peer peer, Client client, Forwarded identity, MethodType type, long nanos) {
         this.peer = peer;
         this.client = client;
         this.identity = identity;
-        this.charge = new Charge(peer);
+        this.charge = Charge.ofCall(peer, type);
         this.endNanos = System.nanoTime() + nanos;
     }
 
     /** A call for work that has its own time limit, and that goes on when this one ends. */
     public Call aside(Duration limit) {
-        return new Call(peer, client, identity, limit.toNanos());
+        return new Call(peer, client, identity, MethodType.UNARY, limit.toNanos());
     }
 
     /** The same with the client's newest valid signature. Only for a call that a broker has accepted. */
     public Call renewed(Duration limit) {
-        return new Call(peer, client, client.lastAccepted(), limit.toNanos());
+        return new Call(peer, client, client.lastAccepted(), MethodType.UNARY, limit.toNanos());
     }
 
     public Client client() {

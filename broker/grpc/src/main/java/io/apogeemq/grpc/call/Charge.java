@@ -4,6 +4,7 @@ import apache.rocketmq.v2.Code;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.grpc.status.Refusal;
+import io.grpc.MethodDescriptor;
 
 /** The memory that one call or client takes from its connection's account, in steps. */
 public final class Charge {
@@ -11,12 +12,31 @@ public final class Charge {
     private static final int BASE_BYTES = 4096;
 
     private final Account account;
+    private final Holding ofBase;
+    private final Holding ofRest;
     private long used;
     private long reserved;
     private boolean isReleased;
 
-    Charge(Peer peer) {
+    private Charge(Peer peer, Holding ofBase, Holding ofRest) {
         this.account = peer.account();
+        this.ofBase = ofBase;
+        this.ofRest = ofRest;
+    }
+
+    static Charge ofClient(Peer peer) {
+        return new Charge(peer, Holding.CLIENTS, Holding.CLIENTS);
+    }
+
+    /** An idle client keeps its telemetry and its receives open, which must not take the room of calls. */
+    static Charge ofCall(Peer peer, MethodDescriptor.MethodType type) {
+        Holding ofBase =
+                switch (type) {
+                    case BIDI_STREAMING -> Holding.CLIENTS;
+                    case SERVER_STREAMING -> Holding.WAITING_PULLS;
+                    case UNARY, CLIENT_STREAMING, UNKNOWN -> Holding.GRPC_CALLS;
+                };
+        return new Charge(peer, ofBase, Holding.GRPC_CALLS);
     }
 
     /** @throws Refusal if there is no room; nothing was added then */
@@ -24,20 +44,24 @@ public final class Charge {
         if (isReleased) {
             return; // its owner has ended, and is about to notice
         }
-        long wanted = BASE_BYTES * (1 + (used + bytes) / BASE_BYTES);
-        if (wanted > reserved) {
-            var refusal = account.refusalOrNull(Holding.GRPC_CALLS, wanted - reserved);
-            if (refusal != null) {
-                throw new Refusal(Code.TOO_MANY_REQUESTS, refusal.text());
-            }
-            reserve(wanted);
+        if (reserved == 0) {
+            requireRoom(ofBase, BASE_BYTES);
         }
+        long more = inSteps(used + bytes) - Math.max(BASE_BYTES, reserved);
+        if (more > 0) {
+            requireRoom(ofRest, more);
+        }
+        addAnyway(bytes);
+    }
+
+    void addAnyway(long bytes) {
         used += bytes;
+        reserve(inSteps(used));
     }
 
     public void remove(long bytes) {
         used = Math.max(0, used - bytes);
-        reserve(Math.min(reserved, BASE_BYTES * (1 + used / BASE_BYTES)));
+        reserve(Math.min(reserved, inSteps(used)));
     }
 
     long bytes() {
@@ -49,8 +73,26 @@ public final class Charge {
         reserve(0);
     }
 
+    private static long inSteps(long bytes) {
+        return BASE_BYTES * (1 + bytes / BASE_BYTES);
+    }
+
+    private void requireRoom(Holding holding, long more) {
+        var refusal = account.refusalOrNull(holding, more);
+        if (refusal != null) {
+            throw new Refusal(Code.TOO_MANY_REQUESTS, refusal.text());
+        }
+    }
+
     private void reserve(long bytes) {
-        account.add(Holding.GRPC_CALLS, bytes - reserved);
+        long moreOfBase = Math.min(BASE_BYTES, bytes) - Math.min(BASE_BYTES, reserved);
+        long moreOfRest = bytes - reserved - moreOfBase;
+        if (moreOfBase != 0) {
+            account.add(ofBase, moreOfBase);
+        }
+        if (moreOfRest != 0) {
+            account.add(ofRest, moreOfRest);
+        }
         reserved = bytes;
     }
 }

@@ -62,7 +62,7 @@ public final class Client {
         this.sdk = sdk;
         this.peer = peer;
         this.lastAccepted = identity;
-        this.charge = new Charge(peer);
+        this.charge = Charge.ofClient(peer);
         charge.add(BYTES_OF_CONNECTIONS);
         this.liteTopics = new LiteTopics(charge);
         this.brokers = connector.connect(this, peer.ioThread());

@@ -36,6 +36,7 @@ final class Peer {
     private final Map<Key, Client> clients = new HashMap<>();
     private CompletableFuture<?> lastWork = CompletableFuture.completedFuture(null);
 
+    private Uploads uploads; // null before the first call
     private long unwantedBytes;
 
     Peer(Channel channel, Peers shared) {
@@ -123,6 +124,13 @@ final class Peer {
                 ioThread());
     }
 
+    Uploads uploads() {
+        if (uploads == null) {
+            uploads = new Uploads(channel, account, shared);
+        }
+        return uploads;
+    }
+
     Account account() {
         return account;
     }
@@ -132,7 +140,9 @@ final class Peer {
     }
 
     long bytesInUse() {
-        return account.bytes(Holding.GRPC_CALLS);
+        return account.bytes(Holding.GRPC_CALLS)
+                + account.bytes(Holding.CLIENTS)
+                + account.bytes(Holding.WAITING_PULLS);
     }
 
     /** gRPC buffers these until it has sent the answer, which a client can put off for ever. */

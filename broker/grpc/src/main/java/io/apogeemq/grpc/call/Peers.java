@@ -14,6 +14,7 @@ import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The open connections, and what they share.
@@ -36,6 +37,8 @@ public final class Peers {
     final Connector connector;
     final Workers workers;
     final MemoryBudget budget;
+    final int maxRequestBytes;
+    final AtomicInteger uploadsInTurn = new AtomicInteger();
     private final ConcurrentMap<Ends, Peer> open = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, Long> refusedCalls = new ConcurrentHashMap<>(); // by code
 
@@ -43,11 +46,17 @@ public final class Peers {
      * @param workers for work that is too long for an io thread
      *
      */
-    public Peers(Cluster cluster, Connector connector, Workers workers, MemoryBudget budget) {
+    public Peers(
+            Cluster cluster,
+            Connector connector,
+            Workers workers,
+            MemoryBudget budget,
+            int maxRequestBytes) {
         this.cluster = cluster;
         this.connector = connector;
         this.workers = workers;
         this.budget = budget;
+        this.maxRequestBytes = maxRequestBytes;
     }
 
     /** Adds an accepted channel, before gRPC gets it. */

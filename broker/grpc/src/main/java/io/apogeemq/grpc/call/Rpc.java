@@ -21,6 +21,7 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
     private final boolean hasOneRequest;
     private Call call; // null, as the handler, if it was not admitted
     private StreamHandler<Q> handler;
+    private Uploads.Upload upload; // null unless it was admitted, and has one request
     private Q request; // the only one, until the client has finished
     private long unwantedBytes;
     private boolean hasSentHeaders;
@@ -38,8 +39,15 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
         try {
             Forwarded identity = peer.identity(headers);
             Client client = peer.client(headers, identity);
-            call = new Call(peer, client, identity, Context.current().getDeadline());
+            call =
+                    new Call(
+                            peer,
+                            client,
+                            identity,
+                            stream.getMethodDescriptor().getType(),
+                            Context.current().getDeadline());
             call.charge().add(0);
+            upload = hasOneRequest ? peer.uploads().begin(call.charge()) : null;
             handler = definition.handlers().apply(call, this);
         } catch (RuntimeException e) {
             refuse(e);
@@ -55,7 +63,11 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
             return;
         }
         try {
-            call.charge().add(bytes);
+            if (hasOneRequest) {
+                upload.onBytes(bytes);
+            } else {
+                call.charge().add(bytes);
+            }
         } catch (Refusal e) {
             refuse(e);
         }
@@ -73,6 +85,7 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
                 handler.onRequest(definition.reader().read(bytes));
                 call.charge().remove(bytes.length);
             } else if (request == null) {
+                upload.onArrived();
                 request = definition.reader().read(bytes);
             } else {
                 throw new Refusal(Code.BAD_REQUEST, "this RPC takes one request, and got two");
@@ -128,6 +141,9 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
                 }
             } finally {
                 call.leave();
+                if (upload != null) {
+                    upload.end();
+                }
             }
         }
     }

@@ -1,6 +1,5 @@
 package io.apogeemq.admin.doctor;
 
-import java.util.HashMap;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
@@ -11,6 +10,7 @@ import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.store.retention.RetentionConfig;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +37,9 @@ final class DiskSpace implements Check {
         for (BrokerFacts broker : cluster.brokers()) {
             broker.settings().neededFor(Kind.DISK_FILLING, findings);
             Optional<RetentionConfig> limits =
-                    broker.settings().neededFor(Kind.DISK_FULL, findings).map(it -> retention(inEffect(it, broker)));
+                    broker.settings()
+                            .neededFor(Kind.DISK_FULL, findings)
+                            .map(it -> retention(inEffect(it, broker)));
             Optional<Double> used =
                     broker.status().neededFor(Kind.DISK_FULL, findings, DiskSpace::usedRatio);
             Optional<Log> log =
@@ -54,16 +56,22 @@ final class DiskSpace implements Check {
     }
 
     /** Apache's broker and our older releases, which lack this row, cut both ratios to their defaults. */
- private static Map<String, String> inEffect(Map<String, String> settings, BrokerFacts broker) {
-   if (broker.status().answer().flatMap(it -> it.number("apogee.diskFreeBytes")).isPresent()) { return settings; }
-   RetentionConfig asked = retention(settings);
-   Map<String, String> cut = new HashMap<>(settings);
-   if (asked.forceRatio() > RetentionConfig.defaults().forceRatio()) { cut.remove(RetentionKeys.DISK_SPACE_CLEAN_FORCIBLY_RATIO.name()); }
-   if (asked.refuseRatio() > RetentionConfig.defaults().refuseRatio()) { cut.remove(RetentionKeys.DISK_SPACE_WARNING_LEVEL_RATIO.name()); }
-   return cut;
- }
+    private static Map<String, String> inEffect(Map<String, String> settings, BrokerFacts broker) {
+        if (broker.status().answer().flatMap(it -> it.number("apogee.diskFreeBytes")).isPresent()) {
+            return settings;
+        }
+        RetentionConfig asked = retention(settings);
+        Map<String, String> cut = new HashMap<>(settings);
+        if (asked.forceRatio() > RetentionConfig.defaults().forceRatio()) {
+            cut.remove(RetentionKeys.DISK_SPACE_CLEAN_FORCIBLY_RATIO.name());
+        }
+        if (asked.refuseRatio() > RetentionConfig.defaults().refuseRatio()) {
+            cut.remove(RetentionKeys.DISK_SPACE_WARNING_LEVEL_RATIO.name());
+        }
+        return cut;
+    }
 
-/** With the defaults and bounds that both kinds of broker apply. */
+    /** With the defaults and bounds that both kinds of broker apply. */
     private static RetentionConfig retention(Map<String, String> settings) {
         List<String> words =
                 KEYS.stream()

@@ -158,8 +158,8 @@ class DoctorTest {
         assertSays(patient.found(Kind.DISK_FULL), "87 % full", "deletes its oldest");
         servers.disk("a").fillTo(95);
         assertSays(patient.found(Kind.DISK_FULL), "95 % full", "refuses messages");
- patient.operate("updateBrokerConfig -c Cluster -k diskSpaceWarningLevelRatio -v 98");
- assertSays(patient.found(Kind.DISK_FULL), "95 % full", "deletes its oldest");
+        patient.operate("updateBrokerConfig -c Cluster -k diskSpaceWarningLevelRatio -v 98");
+        assertSays(patient.found(Kind.DISK_FULL), "95 % full", "deletes its oldest");
     }
 
     @Test

@@ -10,17 +10,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Requests as any client could write them, without its retries and checks. */
-final class Requests {
+public final class Requests {
     static final String BROKER = "broker-a";
 
     private Requests() {}
 
     /** @param fields pairs like {@code topic=T}, separated by spaces */
-    static RemotingCommand request(int code, String fields, String body) {
+    public static RemotingCommand request(int code, String fields, String body) {
         return request(code, fields, body.getBytes(UTF_8));
     }
 
-    static RemotingCommand request(int code, String fields, byte[] body) {
+    public static RemotingCommand request(int code, String fields, byte[] body) {
         return RemotingCommand.request(
                 code,
                 out -> {
@@ -40,15 +40,15 @@ final class Requests {
                 .collect(Collectors.joining(",", "[", "]"));
     }
 
-    static RemotingCommand json(int code, String body) {
+    public static RemotingCommand json(int code, String body) {
         return request(code, "", body.replace('\'', '"'));
     }
 
-    static RemotingCommand createTopic(String topic, int queues) {
+    public static RemotingCommand createTopic(String topic, int queues) {
         return createTopic(topic, queues, "");
     }
 
-    static RemotingCommand createTopic(String topic, int queues, String attributes) {
+    public static RemotingCommand createTopic(String topic, int queues, String attributes) {
         return request(
                 RequestCode.UPDATE_AND_CREATE_TOPIC,
                 "topic=%s defaultTopic=TBW102 readQueueNums=%d writeQueueNums=%d perm=6 topicFilterType=SINGLE_TAG order=false attributes=%s"
@@ -56,11 +56,11 @@ final class Requests {
                 "");
     }
 
-    static RemotingCommand send(String topic, int queueId) {
+    public static RemotingCommand send(String topic, int queueId) {
         return request(RequestCode.SEND_MESSAGE, sendFields(topic, queueId) + " sysFlag=0", "m");
     }
 
-    static RemotingCommand sendBatch(String topic, int messages) {
+    public static RemotingCommand sendBatch(String topic, int messages) {
         ByteBuffer body = ByteBuffer.allocate(23 * messages);
         for (int i = 0; i < messages; i++) {
             body.putInt(23)
@@ -77,7 +77,7 @@ final class Requests {
                 body.array());
     }
 
-    static RemotingCommand begin(String topic, int number) {
+    public static RemotingCommand begin(String topic, int number) {
         return request(
                 RequestCode.SEND_MESSAGE,
                 sendFields(topic, 0)
@@ -94,7 +94,7 @@ final class Requests {
                 + queueId;
     }
 
-    static RemotingCommand pull(
+    public static RemotingCommand pull(
             String group, String topic, long offset, String filter, int waitMillis) {
         return request(
                 RequestCode.PULL_MESSAGE,
@@ -103,7 +103,7 @@ final class Requests {
                 "");
     }
 
-    static RemotingCommand pop(String group, String topic, int waitMillis) {
+    public static RemotingCommand pop(String group, String topic, int waitMillis) {
         return request(
                 RequestCode.POP_MESSAGE,
                 "consumerGroup=%s topic=%s queueId=-1 maxMsgNums=32 invisibleTime=3600000 pollTime=%d initMode=0 order=false bornTime=%d"
@@ -111,7 +111,7 @@ final class Requests {
                 "");
     }
 
-    static RemotingCommand commit(String group, String topic, int queueId) {
+    public static RemotingCommand commit(String group, String topic, int queueId) {
         return request(
                 RequestCode.UPDATE_CONSUMER_OFFSET,
                 "consumerGroup=%s topic=%s queueId=%d commitOffset=0"
@@ -119,7 +119,7 @@ final class Requests {
                 "");
     }
 
-    static RemotingCommand producers(int count, IntFunction<String> group) {
+    public static RemotingCommand producers(int count, IntFunction<String> group) {
         return json(
                 RequestCode.HEART_BEAT,
                 "{'clientID':'c','producerDataSet':"
@@ -127,7 +127,7 @@ final class Requests {
                         + "}");
     }
 
-    static RemotingCommand consumer(
+    public static RemotingCommand consumer(
             String group, int subscriptions, IntFunction<String> topic, int tags) {
         String sets =
                 "'tagsSet':"
@@ -150,7 +150,7 @@ final class Requests {
                         + "}]}");
     }
 
-    static RemotingCommand lock(String group, String topic, int queues) {
+    public static RemotingCommand lock(String group, String topic, int queues) {
         return json(
                 RequestCode.LOCK_BATCH_MQ,
                 "{'consumerGroup':'"

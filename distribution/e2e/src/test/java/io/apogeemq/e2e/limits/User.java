@@ -14,14 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** One user with some connections to a server. */
-final class User implements AutoCloseable {
-    record Answer(int code, String remark, String body) {}
+public final class User implements AutoCloseable {
+    public record Answer(int code, String remark, String body) {}
 
     final String name;
     private final String address;
     private final List<Caller> connections;
 
-    User(String name, String address, Machine machine, int connections) {
+    public User(String name, String address, Machine machine, int connections) {
         this.name = name;
         this.address = address;
         Machine signing = machine.signingWith(new Credentials(name, "hush-" + name));
@@ -29,7 +29,7 @@ final class User implements AutoCloseable {
     }
 
     /** @param number chooses the connection */
-    CompletableFuture<Answer> ask(int number, RemotingCommand request) {
+    public CompletableFuture<Answer> ask(int number, RemotingCommand request) {
         return connections
                 .get(number % connections.size())
                 .call(address, request, Duration.ofMinutes(2))
@@ -46,7 +46,7 @@ final class User implements AutoCloseable {
                         });
     }
 
-    Answer succeeds(RemotingCommand request) {
+    public Answer succeeds(RemotingCommand request) {
         int code = request.code();
         Answer answer = ask(0, request).join();
         assertEquals(
