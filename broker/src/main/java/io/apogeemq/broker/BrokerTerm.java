@@ -193,7 +193,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             site,
                             fence,
                             access,
-                            archive,
+                            archive::problems,
                             replication,
                             follower,
                             store::isIncomplete,

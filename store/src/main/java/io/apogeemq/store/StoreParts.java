@@ -226,7 +226,7 @@ final class StoreParts {
                 new TopicDeletions(
                         commitLog,
                         opened.queues(),
-                        opened.lightQueues(),
+                        opened.others(),
                         opened.deletedTopics(),
                         registryWriter,
                         pipeline.dispatchThread);

@@ -38,7 +38,7 @@ final class StoreReport {
         troubles.add(parts.commitLog.trouble());
         troubles.add(parts.pipeline.dispatchThread.trouble());
         troubles.addAll(parts.checkpointThread.troubles());
-        troubles.add(parts.opened.lightQueues().trouble());
+        parts.opened.others().forEach(it -> troubles.add(it.trouble()));
         if (parts.opened.queues().hasForceFailed()) {
             troubles.add("a queue file could not be flushed, the next start reads more of the log");
         }

@@ -1,13 +1,14 @@
 package io.apogeemq.store;
 
 import io.apogeemq.store.commitlog.CommitLog;
+import io.apogeemq.store.dispatch.DerivedStore;
 import io.apogeemq.store.dispatch.DispatchThread;
-import io.apogeemq.store.light.LightQueueTable;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.queue.DeletedTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,7 +27,7 @@ final class TopicDeletions {
 
     private final CommitLog commitLog;
     private final ConsumeQueueTable queues;
-    private final LightQueueTable lightQueues;
+    private final List<DerivedStore> others;
     private final DeletedTopics deletedTopics;
     private final RegistryWriter registryWriter;
     private final DispatchThread dispatchThread;
@@ -35,13 +36,13 @@ final class TopicDeletions {
     TopicDeletions(
             CommitLog commitLog,
             ConsumeQueueTable queues,
-            LightQueueTable lightQueues,
+            List<DerivedStore> others,
             DeletedTopics deletedTopics,
             RegistryWriter registryWriter,
             DispatchThread dispatchThread) {
         this.commitLog = commitLog;
         this.queues = queues;
-        this.lightQueues = lightQueues;
+        this.others = others;
         this.deletedTopics = deletedTopics;
         this.registryWriter = registryWriter;
         this.dispatchThread = dispatchThread;
@@ -84,7 +85,9 @@ final class TopicDeletions {
         try {
             registryWriter.recordDeletion();
             queues.deleteTopicBelow(topic, below);
-            lightQueues.deleteTopicBelow(topic, below);
+            for (DerivedStore other : others) {
+                other.deleteTopicBelow(topic, below);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("topic '" + topic + "' can't be deleted", e);
         }

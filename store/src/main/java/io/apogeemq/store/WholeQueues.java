@@ -3,6 +3,7 @@ package io.apogeemq.store;
 import static io.apogeemq.store.MessageStore.NONE;
 import static io.apogeemq.store.read.ArchivedQueues.NOTHING;
 
+import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.read.ArchivedQueues;
@@ -15,7 +16,9 @@ import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import io.apogeemq.store.read.TagMatches;
 import io.apogeemq.store.read.TimeBoundary;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The broker's view of plain, packed, light and archived queues; internal. It makes one queue of what the
@@ -95,6 +98,14 @@ public final class WholeQueues {
     /** Whether the records of a queue show their offsets in it. If not, those of one read have no gap. */
     public boolean ownsRecords(String topic, int queueId) {
         return log.find(topic, queueId).ownsRecords();
+    }
+
+    /** Looks in these topics for a message that has left the log or is damaged there. */
+    public CompletableFuture<Optional<MappedSlice>> fetchMessage(
+            List<String> topics, long physicalOffset) {
+        return archive()
+                .map(it -> it.fetchMessage(topics, physicalOffset))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     }
 
     boolean mayBeCold(LogQueue queue, ReadRequest request) {

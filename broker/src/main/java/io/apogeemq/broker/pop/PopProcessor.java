@@ -7,8 +7,8 @@ import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.pull.Reads;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -139,7 +139,7 @@ final class PopProcessor implements RequestProcessor {
             }
             report(round.failureOrNull());
             if (records.messages() > 0) {
-                requireRightsOnParent(records);
+                requireRightsAgain(records);
                 if (pace != null) {
                     pace.use(records.messages(), records.bytes());
                 }
@@ -160,9 +160,8 @@ final class PopProcessor implements RequestProcessor {
             }
         }
 
-        /** A light queue may have got its parent after the rights were checked. */
-        private void requireRightsOnParent(PoppedRecords records) {
-            if (LightQueueName.isLight(ask.topic())) {
+        private void requireRightsAgain(PoppedRecords records) {
+            if (Rights.dependOnMessagesOf(ask.topic())) {
                 try {
                     reply().rights().requireConsuming(ask.group(), ask.topic());
                 } catch (RequestRefused e) {

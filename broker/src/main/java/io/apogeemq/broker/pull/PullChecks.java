@@ -4,6 +4,7 @@ import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.filter.FilterTable;
+import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
@@ -21,6 +22,7 @@ import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.read.EntryFilter;
+import io.apogeemq.store.read.ReadRequest;
 import java.util.function.Supplier;
 
 /**
@@ -31,8 +33,6 @@ import java.util.function.Supplier;
  * <p>Threads: safe for any thread; does not block. Errors: {@link PullRefused}.
  */
 public final class PullChecks {
-    /** Data of a valid pull, found by the checks. */
-    record Admitted(EntryFilter filter, int topicSysFlag, int groupSysFlag, boolean isPacked) {}
 
     private final BrokerIdentity identity;
     private final Supplier<PullConfig> config;
@@ -54,7 +54,7 @@ public final class PullChecks {
         this.filters = core.groups().filters();
     }
 
-    Admitted admit(PullMessageRequestHeader pull, boolean isLite, Reply reply) {
+    Pull admit(PullMessageRequestHeader pull, boolean isLite, GroupPace paceOrNull, Reply reply) {
         Connection connection = reply.connection();
         requireBrokerAllows(isLite); // 1, 2
         SubscriptionGroupConfig group = requireGroup(pull, reply); // 3, 4
@@ -66,7 +66,33 @@ public final class PullChecks {
         } else {
             groups.charges().pulling(pull.consumerGroup(), topic, reply);
         }
-        return new Admitted(filter, topic.topicSysFlag(), group.groupSysFlag(), topic.isPacked());
+        ReadRequest read = readOf(pull, topic, filter);
+        return new Pull(
+                pull,
+                paceOrNull == null ? read : paceOrNull.trim(read),
+                topic.topicSysFlag(),
+                group.groupSysFlag(),
+                reply,
+                false);
+    }
+
+    private ReadRequest readOf(
+            PullMessageRequestHeader pull, TopicConfig topic, EntryFilter filter) {
+        PullConfig limits = config();
+        // Whole batches cost no work for each message, so only their bytes are limited.
+        boolean takesBatches =
+                topic.isPacked()
+                        && PullSysFlag.has(pull.sysFlag(), PullSysFlag.PACKED)
+                        && !filter.readsProperties();
+        int maxMessages = takesBatches ? Integer.MAX_VALUE : limits.maxMessages();
+        return new ReadRequest(
+                pull.topic(),
+                pull.queueId(),
+                pull.queueOffset(),
+                Math.max(1, Math.min(pull.maxMsgNums(), maxMessages)),
+                Math.max(1, Math.min(pull.maxMsgBytes(), limits.maxBytes())),
+                filter,
+                takesBatches);
     }
 
     /**

@@ -11,8 +11,8 @@ import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.LogTruncation;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
-import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.Retention;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -111,7 +111,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         boolean isLite = request.code() == RequestCode.LITE_PULL_MESSAGE;
         Pull pull;
         try {
-            pull = admitted(header, checks.admit(header, isLite, reply), reply);
+            pull = checks.admit(header, isLite, quotas.paceOrNull(header.consumerGroup()), reply);
         } catch (PullRefused e) {
             reply.send(PullReply.refused(e));
             return;
@@ -155,34 +155,6 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         long offset = read.queueOffset();
         return new ReadResult.NothingYet(
                 Math.min(offset, store.minOffset(read.topic(), read.queueId())), offset);
-    }
-
-    private Pull admitted(
-            PullMessageRequestHeader header, PullChecks.Admitted admitted, Reply reply) {
-        PullConfig config = checks.config();
-        // Whole batches cost no work for each message, so only their bytes are limited.
-        boolean takesBatches =
-                admitted.isPacked()
-                        && PullSysFlag.has(header.sysFlag(), PullSysFlag.PACKED)
-                        && !admitted.filter().readsProperties();
-        int maxMessages = takesBatches ? Integer.MAX_VALUE : config.maxMessages();
-        ReadRequest read =
-                new ReadRequest(
-                        header.topic(),
-                        header.queueId(),
-                        header.queueOffset(),
-                        Math.max(1, Math.min(header.maxMsgNums(), maxMessages)),
-                        Math.max(1, Math.min(header.maxMsgBytes(), config.maxBytes())),
-                        admitted.filter(),
-                        takesBatches);
-        GroupPace pace = quotas.paceOrNull(header.consumerGroup());
-        return new Pull(
-                header,
-                pace == null ? read : pace.trim(read),
-                admitted.topicSysFlag(),
-                admitted.groupSysFlag(),
-                reply,
-                false);
     }
 
     /** Redirects a consumer after a reset by an administrator or a truncation of the log. */
@@ -248,9 +220,8 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         } else if (result instanceof Later later) {
             await(pull, later);
         } else if (result instanceof ReadResult.Found found) {
-            // A light queue may have got its parent after the rights were checked.
             boolean mayHaveChanged =
-                    !journal.isLeading() || LightQueueName.isLight(pull.read().topic());
+                    !journal.isLeading() || Rights.dependOnMessagesOf(pull.read().topic());
             if (mayHaveChanged && !pull.reply().rights().user().isEmpty()) {
                 deliverIfStillAllowed(pull, found, mayBlock);
             } else if (!withholds(pull, found)) {

@@ -59,7 +59,7 @@ public final class SendBackProcessor implements RequestProcessor {
             Permission.group("group", SUB).and(Permission.ofMessage("Sub"));
 
     /** Clients wait five seconds for the answer. */
-    private static final Duration ARCHIVE_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration FETCH_PATIENCE = Duration.ofSeconds(3);
 
     private final MessageStore store;
     private final MessageCopier copier;
@@ -127,16 +127,12 @@ public final class SendBackProcessor implements RequestProcessor {
         ackPolicy.requireReplicas();
         SubscriptionGroupConfig group = rules.group(asked.group(), reply);
         Optional<MappedSlice> found = store.message(asked.offset());
-        if (found.isEmpty()
-                && store.archive().isPresent()
-                && asked.offset() < store.offsets().min()) {
+        if (found.isEmpty() && asked.offset() < store.offsets().max()) {
             var fetched =
-                    store.archive()
-                            .get()
-                            .fetchMessage(topicsOf(asked, reply.rights()), asked.offset());
+                    store.queues().fetchMessage(topicsOf(asked, reply.rights()), asked.offset());
             Reads.afterFetch(
                     fetched,
-                    ARCHIVE_PATIENCE,
+                    FETCH_PATIENCE,
                     slow,
                     reply,
                     () -> sendBack(fetched.join(), asked, group, reply, null),

@@ -12,7 +12,6 @@ import static io.apogeemq.remoting.code.RequestCode.PROMOTE_STANDBY;
 import static io.apogeemq.remoting.code.RequestCode.REJOIN_AS_STANDBY;
 
 import io.apogeemq.broker.access.AccessFeature;
-import io.apogeemq.broker.archive.ArchiveFeature;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.replication.FollowerFeature;
@@ -32,10 +31,12 @@ import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch.Step;
 import io.apogeemq.remoting.server.Reply;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +62,7 @@ public final class StandbyFeature {
             Site site,
             SiteFence fence,
             AccessFeature access,
-            ArchiveFeature archive,
+            Supplier<List<String>> otherProblems,
             ReplicationFeature replication,
             FollowerFeature following,
             BooleanSupplier isIncomplete,
@@ -81,7 +82,12 @@ public final class StandbyFeature {
                         .map(
                                 it ->
                                         new StandbyWatch(
-                                                host, it, active, access, archive, isIncomplete));
+                                                host,
+                                                it,
+                                                active,
+                                                access,
+                                                otherProblems,
+                                                isIncomplete));
         this.promotion =
                 watch.map(
                         it -> new Promotion(host, site, active, it, following::hasTables, changes));

@@ -1,7 +1,6 @@
 package io.apogeemq.broker.standby;
 
 import io.apogeemq.broker.access.AccessFeature;
-import io.apogeemq.broker.archive.ArchiveFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.replication.Follower;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +35,7 @@ final class StandbyWatch {
     private final Follower follower;
     private final ActiveSite active;
     private final AccessFeature access;
-    private final ArchiveFeature archive;
+    private final Supplier<List<String>> otherProblems;
     private final BooleanSupplier isIncomplete;
     private final long beganMillis;
     private volatile boolean isAccessEqual = true; // written by: admin
@@ -46,14 +46,14 @@ final class StandbyWatch {
             Follower follower,
             ActiveSite active,
             AccessFeature access,
-            ArchiveFeature archive,
+            Supplier<List<String>> otherProblems,
             BooleanSupplier isIncomplete) {
         this.isIncomplete = isIncomplete;
         this.host = host;
         this.follower = follower;
         this.active = active;
         this.access = access;
-        this.archive = archive;
+        this.otherProblems = otherProblems;
         this.beganMillis = host.clock().millis();
     }
 
@@ -118,7 +118,8 @@ final class StandbyWatch {
                         ? "it is new or has started over, and may lack topics, offsets and users until it has caught up"
                         : "";
         return Stream.concat(
-                        Stream.of(tables, access.lockedUsers(), files), archive.problems().stream())
+                        Stream.of(tables, access.lockedUsers(), files),
+                        otherProblems.get().stream())
                 .filter(it -> !it.isEmpty())
                 .toList();
     }

@@ -11,6 +11,7 @@ import io.apogeemq.broker.DamagedStore;
 import io.apogeemq.broker.archive.ArchivingBroker;
 import io.apogeemq.common.CapturedLog;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.store.ForwardingFile;
@@ -84,11 +85,12 @@ class UnreadableMessagesTest {
             }
             var keyed = new Popper(broker, "Keyed", "T");
             keyed.setGroup("'attributes':{'+order':'key'}");
+            long damaged = broker.pull("T", 0, 2).messages().get(0).physicalOffset();
             DamagedStore.damage(
                     directory
                             .resolve("store/data/store/commitlog")
                             .resolve(StoreLayout.segmentName(0)),
-                    broker.pull("T", 0, 2).messages().get(0).physicalOffset());
+                    damaged);
             broker.restart();
 
             assertEquals(expected, popAll(new Popper(broker, "Plain", "T")));
@@ -100,6 +102,18 @@ class UnreadableMessagesTest {
                             .toList();
             assertEquals(expected, String.join("", pulled));
             assertEquals(isArchived, broker.status().get("apogee.damagedRecordsRead").equals("0"));
+            for (int code :
+                    List.of(RequestCode.CONSUMER_SEND_MSG_BACK, RequestCode.VIEW_MESSAGE_BY_ID)) {
+                var answer =
+                        broker.call(
+                                code,
+                                out -> {
+                                    out.put("group", "Plain");
+                                    out.put("delayLevel", -1);
+                                    out.put("offset", damaged);
+                                });
+                assertEquals(isArchived, answer.code() == ResponseCode.SUCCESS, answer.remark());
+            }
         }
     }
 

@@ -159,6 +159,11 @@ public final class Rights {
         requireTopic(topic, SUB);
     }
 
+    /** Whether a check must be repeated after a read: a light queue gets its parent with its first message. */
+    public static boolean dependOnMessagesOf(String topic) {
+        return LightQueueName.isLight(topic);
+    }
+
     /** Sub or Get, to see the messages of a topic without consuming them. */
     public void requireReading(String topic) {
         requireTopic(topic, isInternal(topic) ? SUB : READ);

@@ -55,6 +55,14 @@ public interface DerivedStore extends DispatchTarget, AutoCloseable {
      */
     int deleteBelow(long logMinOffset) throws IOException;
 
+    /** Drops what it keeps by topic of the records below a physical offset. */
+    default void deleteTopicBelow(String topic, long physicalOffset) throws IOException {}
+
+    /** What an operator should know; usually empty. */
+    default String trouble() {
+        return "";
+    }
+
     /** Whether the last round left something unflushed, so that the next should come soon. */
     default boolean isBehind() {
         return false;

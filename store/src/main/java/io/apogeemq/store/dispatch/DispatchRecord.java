@@ -160,4 +160,16 @@ public final class DispatchRecord {
     public boolean isInnerBatch() {
         return SysFlag.isInnerBatch(sysFlag);
     }
+
+    /** Names each queue that this record has entered. */
+    void announceTo(ArrivalListener listener) {
+        long tags = isInnerBatch() ? ArrivalListener.ANY_TAG : tagsCode();
+        listener.onArrival(
+                topic(), queueId(), queueOffset() + messages() - 1, tags, storeTimestamp());
+        List<LightQueues.Place> places = lightPlaces();
+        for (int i = 0; i < places.size(); i++) {
+            LightQueues.Place place = places.get(i);
+            listener.onArrival(place.queue(), 0, place.queueOffset(), tagsCode(), storeTimestamp());
+        }
+    }
 }

@@ -6,12 +6,10 @@ import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.store.append.WriteGate;
 import io.apogeemq.store.commitlog.CommitLog;
 import io.apogeemq.store.commitlog.DamagedRanges;
-import io.apogeemq.store.commitlog.LightQueues;
 import io.apogeemq.store.commitlog.RecentAppends;
 import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.MappedFile;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -305,22 +303,7 @@ public final class DispatchThread implements AutoCloseable {
 
     private void arrived(DispatchRecord record) {
         try {
-            listener.onArrival(
-                    record.topic(),
-                    record.queueId(),
-                    record.queueOffset() + record.messages() - 1,
-                    record.isInnerBatch() ? ArrivalListener.ANY_TAG : record.tagsCode(),
-                    record.storeTimestamp());
-            List<LightQueues.Place> places = record.lightPlaces();
-            for (int i = 0; i < places.size(); i++) {
-                LightQueues.Place place = places.get(i);
-                listener.onArrival(
-                        place.queue(),
-                        0,
-                        place.queueOffset(),
-                        record.tagsCode(),
-                        record.storeTimestamp());
-            }
+            record.announceTo(listener);
         } catch (RuntimeException e) {
             log.warn(
                     "arrival listener failed topic={} queueId={}",

@@ -98,6 +98,7 @@ public final class LightQueueTable implements DerivedStore, LightNumbering.Dispa
     }
 
     /** Empty if there is none. */
+    @Override
     public String trouble() {
         return damage.isEmpty() && hasLateEntries
                 ? "light queues have got repaired messages, and their files grow until you restart the broker"
@@ -250,6 +251,7 @@ public final class LightQueueTable implements DerivedStore, LightNumbering.Dispa
     }
 
     /** Deletes the queues of a parent topic that have no record from a physical offset on. */
+    @Override
     public void deleteTopicBelow(String topic, long physicalOffset) throws IOException {
         LightQueue queue = queues.longestIdleOrNull(topic);
         while (queue != null && queue.last.physicalOffset < physicalOffset) {

@@ -1,7 +1,6 @@
 package io.apogeemq.store.queue;
 
 import io.apogeemq.store.checkpoint.QueueRegistry;
-import io.apogeemq.store.commitlog.LightQueues;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.dispatch.DispatchRecord;
 import java.io.IOException;
@@ -801,8 +800,7 @@ public sealed class ConsumeQueue permits BatchQueue {
     /** Whether a record belongs to this queue, or may belong to several. Hot: allocates nothing. */
     public boolean mayHold(RecordScanner record) {
         return record.queueId() == queueId && record.hasTopic(topic)
-                || record.isInnerBatch()
-                || LightQueues.isLight(topic);
+                || RecordPlaces.mayHaveOthers(record, topic);
     }
 
     Path directory() {

@@ -174,6 +174,7 @@ public final class ConsumeQueueTable implements DerivedStore {
      * Deletes a topic's entries of records below a physical offset. Queues with newer ones stay, and
      * begin with them.
      */
+    @Override
     public void deleteTopicBelow(String topic, long physicalOffset) throws IOException {
         ConsumeQueue[] queues = topics.get(topic);
         if (queues == null) {

@@ -1,10 +1,11 @@
 package io.apogeemq.store.queue;
 
 import io.apogeemq.store.commitlog.LightQueues;
+import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.dispatch.DispatchRecord;
 
 /** The queue offsets of a record. */
-final class RecordPlaces {
+public final class RecordPlaces {
 
     static final long NONE = -1;
 
@@ -28,6 +29,11 @@ final class RecordPlaces {
             }
         }
         return NONE;
+    }
+
+    /** Whether an entry of this topic may point to a record that shows another place. */
+    public static boolean mayHaveOthers(RecordScanner record, String topic) {
+        return record.isInnerBatch() || LightQueues.isLight(topic);
     }
 
     /** What its entries have as the tag hash. */

@@ -57,6 +57,6 @@ public interface ArchivedQueues {
     /** Finds the message that had a physical offset, in the first of these topics that has it. */
     CompletableFuture<Optional<MappedSlice>> fetchMessage(List<String> topics, long physicalOffset);
 
-    /** The same for an offset below the log, and waits. If the topic has no archive, it looks in all that are allowed. */
+    /** The same, but it waits. If the topic has no archive, it looks in all that are allowed. */
     Optional<MappedSlice> message(String topic, long physicalOffset, Predicate<String> isAllowed);
 }

@@ -8,6 +8,7 @@ import io.apogeemq.store.dispatch.LogReplay;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.MappedFileQueue;
 import io.apogeemq.store.queue.LogView;
+import io.apogeemq.store.queue.RecordPlaces;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,9 +21,6 @@ import java.util.Optional;
  * store is opened.
  */
 final class SegmentsView implements LogView {
-
-    /** Queues that hold records of other topics; spec "ConsumeQueue", section 5. */
-    private static final String LIGHT_QUEUE_PREFIX = "%LMQ%";
 
     private final MappedFileQueue segments;
     private final StoreCheckpoint checkpoint;
@@ -60,9 +58,8 @@ final class SegmentsView implements LogView {
         RecordCheck check = probe.inspect(file.get(), physicalOffset, file.get().endOffset());
         RecordScanner scanner = probe.scanner();
         boolean isRecord = check == RecordCheck.VALID && scanner.recordBytes() == recordBytes;
-        boolean hasOthersToo = scanner.isInnerBatch() || topic.startsWith(LIGHT_QUEUE_PREFIX);
         return isRecord
-                && (hasOthersToo
+                && (RecordPlaces.mayHaveOthers(scanner, topic)
                         || scanner.queueId() == queueId
                                 && scanner.queueOffset() == queueOffset
                                 && scanner.topic().equals(topic));

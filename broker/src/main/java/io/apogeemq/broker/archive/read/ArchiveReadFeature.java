@@ -213,7 +213,7 @@ public final class ArchiveReadFeature implements ArchivedQueues {
     @Override
     public Optional<MappedSlice> message(
             String topic, long physicalOffset, Predicate<String> isAllowed) {
-        if (physicalOffset < 0 || physicalOffset >= store.offsets().min()) {
+        if (physicalOffset < 0 || physicalOffset >= store.offsets().max()) {
             return Optional.empty();
         }
         // Clients name a topic without its namespace, or none at all.
