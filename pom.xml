@@ -694,6 +694,7 @@
                 <crash.delayCuts>5000</crash.delayCuts>
                 <crash.clusters>10000</crash.clusters>
                 <crash.plans>1000</crash.plans>
+                <crash.mishaps>2000</crash.mishaps>
                 <copy.seeds>500</copy.seeds>
                 <pop.seeds>1000</pop.seeds>
                 <!-- These need the servers: distribution/checks/check-tools installs them. -->
@@ -717,6 +718,7 @@
                                 <crash.delayCuts>${crash.delayCuts}</crash.delayCuts>
                                 <crash.clusters>${crash.clusters}</crash.clusters>
                                 <crash.plans>${crash.plans}</crash.plans>
+                                <crash.mishaps>${crash.mishaps}</crash.mishaps>
                                 <copy.seeds>${copy.seeds}</copy.seeds>
                                 <pop.seeds>${pop.seeds}</pop.seeds>
                                 <test.mariadb>${test.mariadb}</test.mariadb>

@@ -30,6 +30,7 @@ final class Archive {
     final String prefix;
 
     final ChainTable chains;
+    final ForeignTable foreign;
     final DetachedStore objects;
     final ObjectReader reader;
     final Takeovers takeovers;
@@ -44,11 +45,13 @@ final class Archive {
             String place,
             String prefix,
             ChainTable chains,
+            ForeignTable foreign,
             DetachedStore objects,
             Takeovers takeovers) {
         this.place = place;
         this.prefix = prefix;
         this.chains = chains;
+        this.foreign = foreign;
         this.objects = objects;
         this.takeovers = takeovers;
         this.reader = new ObjectReader(objects);

@@ -105,7 +105,8 @@ final class ArchiveAdmin {
                         archive.chains.isRestored(),
                         problems,
                         topics,
-                        foreign.found()));
+                        foreign.found(),
+                        upkeep.removals.status()));
     }
 
     private boolean tryLock() {
@@ -175,9 +176,9 @@ final class ArchiveAdmin {
                                 () ->
                                         RequestRefused.invalid(
                                                 "folder '" + folder + "' has no objects"));
-        var later = new LaterMessages(core, archive, found);
-        if (later.restoredTopic().isPresent()) {
-            later.copy();
+        if (upkeep.salvage.fitsTopic(found)) {
+            upkeep.removals.revoke(folder + '/');
+            upkeep.salvage.adopt(found);
             return;
         }
         Chain chain = found.chain();
@@ -190,6 +191,7 @@ final class ArchiveAdmin {
                     raiseNumbering(core.host().store(), List.of(chain));
                     return entries;
                 });
+        upkeep.removals.revoke(folder + '/');
     }
 
     /** Its messages would have the offsets of archived ones. */
@@ -202,8 +204,7 @@ final class ArchiveAdmin {
             throw RequestRefused.invalid(
                     "topic '"
                             + chain.topic()
-                            + "' exists on this broker, and an adoption creates it: delete it first, which also erases its offsets and timers."
-                            + " Only a restored store adopts into its topics, before its release");
+                            + "' exists on this broker, and an adoption creates it: delete it first, which also erases its offsets and timers");
         }
     }
 
@@ -244,7 +245,13 @@ final class ArchiveAdmin {
         if (foreign.find(name -> {}).stream().noneMatch(it -> it.folder().equals(folder))) {
             throw RequestRefused.invalid("folder '" + folder + "' has no foreign objects");
         }
-        foreign.remove(folder);
+        List<String> names = List.copyOf(foreign.filesIn(folder));
+        for (int at = 0; at < names.size(); at += Removals.BATCH) {
+            upkeep.removals.add(
+                    names.subList(at, Math.min(names.size(), at + Removals.BATCH)),
+                    "archiveRemove");
+            upkeep.removals.deleteDue(); // all of them, if there is no delay
+        }
     }
 
     private void forget(String folder) throws IOException {
@@ -261,6 +268,7 @@ final class ArchiveAdmin {
                 for (Chain chain : archive.chains.all()) {
                     raiseRetention(chain);
                 }
+                upkeep.removals.revoke(archive.prefix); // as the original may have done
             }
             archive.takeovers.overrule();
             upkeep.noteAccess();

@@ -42,6 +42,7 @@ public final class ArchiveFeature {
             long foreignObjects) {}
 
     private static final Lasting<ChainTable> CHAINS = new Lasting<>();
+    private static final Lasting<ForeignTable> FOREIGN = new Lasting<>();
     private static final int TOPICS_SHOWN = 10;
 
     private final FeatureHost host;
@@ -54,27 +55,36 @@ public final class ArchiveFeature {
     public ArchiveFeature(Core core, Supplier<SiteSwitch> lastSwitch) {
         host = core.host();
         MessageStore store = host.store();
+        ArchiveLocation location = ArchiveKeys.location(host.live().values());
         ChainTable chains =
                 CHAINS.in(
                         host,
-                        () -> ChainTable.open(core.state().journal(), core.topics().configs()));
+                        () ->
+                                ChainTable.open(
+                                        core.state().journal(),
+                                        core.topics().configs(),
+                                        !location.place().isEmpty()));
         core.holds(chains.name())
                 .deletedWithTopic(topic -> chains.entriesForDeleted(topic, host.clock().millis()));
-        ArchiveLocation location = ArchiveKeys.location(host.live().values());
+        ForeignTable foreignTable =
+                FOREIGN.in(host, () -> core.state().journal().open(new ForeignTable()));
+        core.holds(foreignTable.name()).nothing("its rows belong to objects that no topic has");
         String prefix =
                 ObjectName.prefixOf(host.identity().clusterName(), host.identity().brokerName());
         var objects = new DetachedStore(location, host.clock());
         var takeovers = new Takeovers(objects, prefix, lastSwitch, host.clock());
-        archive = new Archive(location.place(), prefix, chains, objects, takeovers);
+        archive = new Archive(location.place(), prefix, chains, foreignTable, objects, takeovers);
         unarchived = new Unarchived(host, core.topics().configs(), archive);
+        var removals = new Removals(core, archive);
         writer =
                 isConfigured()
-                        ? host.onMaster(() -> new ArchiveWriter(core, archive, unarchived))
+                        ? host.onMaster(
+                                () -> new ArchiveWriter(core, archive, unarchived, removals))
                         : Optional.empty();
         foreign =
                 new ForeignObjects(archive, () -> writer.map(ArchiveWriter::uploading).orElse(""));
         missing = new MissingObjects(host, archive);
-        var upkeep = new Upkeep(core, archive, unarchived, foreign, missing);
+        var upkeep = new Upkeep(core, archive, unarchived, foreign, missing, removals);
 
         store.keepNumbering(topic -> chains.ofTopic(topic).isPresent());
         if (host.isMaster() && !chains.isUnused()) {

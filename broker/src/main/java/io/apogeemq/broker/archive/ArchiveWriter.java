@@ -76,6 +76,7 @@ final class ArchiveWriter {
     private final TopicConfigs topics;
     private final Archive archive;
     private final Unarchived unarchived;
+    private final Removals removals;
     private final SecureRandom random = new SecureRandom();
     private final Map<String, Double> bytesPerMessage =
             new HashMap<>(); // of each topic's last object
@@ -88,13 +89,14 @@ final class ArchiveWriter {
     private volatile Upload upload; // null between two objects
     private volatile boolean isStuck;
 
-    ArchiveWriter(Core core, Archive archive, Unarchived unarchived) {
+    ArchiveWriter(Core core, Archive archive, Unarchived unarchived, Removals removals) {
         this.host = core.host();
         this.store = host.store();
         this.journal = core.state().journal();
         this.topics = core.topics().configs();
         this.archive = archive;
         this.unarchived = unarchived;
+        this.removals = removals;
         this.term = newId();
     }
 
@@ -309,10 +311,10 @@ final class ArchiveWriter {
         if (isRecorded) {
             bytesWritten.add(object.index.objectBytes());
             reportSkipped(object.index.topic(), object.skipped);
-        } else { // the chain was set back or deleted, and may have been adopted with this object
-            var name = new ObjectName(object.folder, object.number, term);
-            if (archive.chains.inFolder(object.folder).filter(it -> it.has(name)).isEmpty()) {
-                archive.delete(name.text(), "upload-obsolete");
+        } else {
+            // If the chain was only set back, the object may become the last copy, and stays.
+            if (archive.chains.inFolder(object.folder).map(Chain::isDeleted).orElse(true)) {
+                removals.add(List.of(object.index.name()), "topic-deleted");
             }
             term = newId();
         }

@@ -23,7 +23,6 @@ import java.util.stream.Stream;
  * @param retentionMillis the topic's attribute, or 0. It is kept here because a lost {@code topics.json} must delete no object
  * @param deletedMillis when the topic was deleted; 0 while it exists
  * @param forgotten missing objects that an operator has given up
- * @param copiedBelow in a restored store, how far {@link LaterMessages} has got in each queue; usually empty
  */
 public record Chain(
         String topic,
@@ -33,12 +32,11 @@ public record Chain(
         Objects objects,
         Offsets offsets,
         Deletions deletions,
-        List<Range> forgotten,
-        List<Long> copiedBelow)
+        List<Range> forgotten)
         implements JsonBody {
 
     public Chain {
-        copiedBelow = List.copyOf(copiedBelow);
+
         deletions =
                 deletions.within(
                         objects.deletedBelow, deletedMillis != 0 ? objects.end : objects.first);
@@ -49,16 +47,7 @@ public record Chain(
     }
 
     Chain(String topic, String folder, long retentionMillis, Objects objects, Offsets offsets) {
-        this(
-                topic,
-                folder,
-                retentionMillis,
-                0,
-                objects,
-                offsets,
-                Deletions.NONE,
-                List.of(),
-                List.of());
+        this(topic, folder, retentionMillis, 0, objects, offsets, Deletions.NONE, List.of());
     }
 
     /** A master wrote the objects from this number on, up to those of the next term. */
@@ -182,28 +171,12 @@ public record Chain(
 
     Chain withRetention(long millis) {
         return new Chain(
-                topic,
-                folder,
-                millis,
-                deletedMillis,
-                objects,
-                offsets,
-                deletions,
-                forgotten,
-                copiedBelow);
+                topic, folder, millis, deletedMillis, objects, offsets, deletions, forgotten);
     }
 
     Chain deletedAt(long millis) {
         return new Chain(
-                topic,
-                folder,
-                retentionMillis,
-                millis,
-                objects,
-                offsets,
-                deletions,
-                forgotten,
-                copiedBelow);
+                topic, folder, retentionMillis, millis, objects, offsets, deletions, forgotten);
     }
 
     /** With the next object. */
@@ -299,28 +272,7 @@ public record Chain(
     Chain forgetting(Range missing) {
         List<Range> all = Stream.concat(forgotten.stream(), Stream.of(missing)).distinct().toList();
         return new Chain(
-                topic,
-                folder,
-                retentionMillis,
-                deletedMillis,
-                objects,
-                offsets,
-                deletions,
-                all,
-                copiedBelow);
-    }
-
-    Chain withCopiedBelow(List<Long> copied) {
-        return new Chain(
-                topic,
-                folder,
-                retentionMillis,
-                deletedMillis,
-                objects,
-                offsets,
-                deletions,
-                forgotten,
-                copied);
+                topic, folder, retentionMillis, deletedMillis, objects, offsets, deletions, all);
     }
 
     Chain allExpired() {
@@ -350,8 +302,7 @@ public record Chain(
                 newObjects,
                 newOffsets,
                 deletions,
-                forgotten,
-                copiedBelow);
+                forgotten);
     }
 
     Chain with(Deletions changed) {
@@ -363,8 +314,7 @@ public record Chain(
                 objects,
                 offsets,
                 changed,
-                forgotten,
-                copiedBelow);
+                forgotten);
     }
 
     static Chain read(JsonObject in) {
@@ -385,8 +335,7 @@ public record Chain(
                         in.arrayOrEmpty("nextOffsets").toList(JsonValue::asLong),
                         in.requireLong("lastStoreTimestamp")),
                 Deletions.read(in.objectOrEmpty("deletions"), in.requireLong("lastStoreTimestamp")),
-                in.arrayOrEmpty("forgotten").toObjects(Range.class),
-                in.arrayOrEmpty("copiedBelow").toList(JsonValue::asLong));
+                in.arrayOrEmpty("forgotten").toObjects(Range.class));
     }
 
     @Override
@@ -407,7 +356,6 @@ public record Chain(
                 .member("lastStoreTimestamp", lastStoreTimestamp())
                 .member("deletions", deletions)
                 .objects("forgotten", forgotten)
-                .integers("copiedBelow", copiedBelow)
                 .endObject();
     }
 }

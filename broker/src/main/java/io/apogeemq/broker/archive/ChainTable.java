@@ -10,8 +10,10 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.store.archive.ObjectName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,15 +42,18 @@ public final class ChainTable implements StateTable, TopicDependent {
     private final TopicConfigs topics;
     private final Map<String, Chain> byFolder = new ConcurrentSkipListMap<>();
     private final Map<String, Chain> byTopic = new ConcurrentHashMap<>(); // without deleted topics
+    private final Map<String, Long> recordedAt = new HashMap<>(); // physical offsets, by folder
+    private final boolean hasArchive;
     private volatile boolean isRestored;
 
-    private ChainTable(StateJournal journal, TopicConfigs topics) {
+    private ChainTable(StateJournal journal, TopicConfigs topics, boolean hasArchive) {
+        this.hasArchive = hasArchive;
         this.journal = journal;
         this.topics = topics;
     }
 
-    static ChainTable open(StateJournal journal, TopicConfigs topics) {
-        ChainTable table = journal.open(new ChainTable(journal, topics));
+    static ChainTable open(StateJournal journal, TopicConfigs topics, boolean hasArchive) {
+        ChainTable table = journal.open(new ChainTable(journal, topics, hasArchive));
         topics.addDependent(table);
         return table;
     }
@@ -59,6 +64,13 @@ public final class ChainTable implements StateTable, TopicDependent {
 
     Optional<Chain> inFolder(String folder) {
         return Optional.ofNullable(byFolder.get(folder));
+    }
+
+    /** Whether an object belongs to a chain. */
+    boolean has(String object) {
+        return ObjectName.parse(object)
+                .flatMap(it -> inFolder(it.folder()).filter(chain -> chain.has(it)))
+                .isPresent();
     }
 
     List<Chain> all() {
@@ -84,6 +96,16 @@ public final class ChainTable implements StateTable, TopicDependent {
                                 .toList());
     }
 
+    /** Records the chains again whose last record may lie below a physical offset. So the log can replace a lost file. */
+    void recordAgain(long below) {
+        journal.change(
+                () ->
+                        all().stream()
+                                .filter(it -> recordedAt.getOrDefault(it.folder(), 0L) < below)
+                                .map(ChainTable::entry)
+                                .toList());
+    }
+
     static StateEntry entry(Chain chain) {
         return new StateEntry(NAME, chain.folder(), chain.toJson());
     }
@@ -105,8 +127,7 @@ public final class ChainTable implements StateTable, TopicDependent {
         List<StateEntry> entries = new ArrayList<>();
         if (isRestored) {
             for (Chain chain : all()) {
-                Chain released = chain.with(chain.deletions().restarted());
-                entries.add(entry(released.withCopiedBelow(List.of())));
+                entries.add(entry(chain.with(chain.deletions().restarted())));
             }
             entries.add(removal(RESTORED));
         }
@@ -141,6 +162,13 @@ public final class ChainTable implements StateTable, TopicDependent {
     }
 
     @Override
+    public boolean mayHaveHadFile() {
+        return hasArchive
+                && topics.table().topics().values().stream()
+                        .anyMatch(it -> retentionMillis(it) > 0);
+    }
+
+    @Override
     public void apply(List<StateEntry> entries, long endOffset) {
         for (StateEntry entry : entries) {
             if (entry.key().equals(RESTORED)) {
@@ -149,6 +177,7 @@ public final class ChainTable implements StateTable, TopicDependent {
                 remove(entry.key());
             } else {
                 put(Chain.read(WireJson.object(entry.value())));
+                recordedAt.put(entry.key(), endOffset);
             }
         }
     }
@@ -163,6 +192,7 @@ public final class ChainTable implements StateTable, TopicDependent {
     }
 
     private void remove(String folder) {
+        recordedAt.remove(folder);
         Chain before = byFolder.remove(folder);
         if (before != null) {
             byTopic.remove(before.topic(), before);

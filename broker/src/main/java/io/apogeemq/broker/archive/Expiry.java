@@ -172,9 +172,7 @@ final class Expiry {
     }
 
     private void dropIfUnused(Chain chain) {
-        if (chain.isDeleted()
-                || (chain.copiedBelow().isEmpty()
-                        && !unarchived.topics().containsKey(chain.topic()))) {
+        if (chain.isDeleted() || !unarchived.topics().containsKey(chain.topic())) {
             journal.change(
                     () ->
                             archive.chains.inFolder(chain.folder()).filter(chain::equals).stream()
@@ -211,10 +209,15 @@ final class Expiry {
         return host.live().values().duration(ArchiveKeys.DELETE_DELAY).toMillis();
     }
 
+    /** The time that objects have waited is recorded in such steps. */
+    static long stepMillis(long delayMillis) {
+        return Math.min(MAX_STEP_MILLIS, delayMillis / Deletions.STEPS);
+    }
+
     private void countTime() {
         long delay = delayMillis();
         long millis = Duration.ofNanos(host.clock().nanoTime() - countedNanos).toMillis();
-        if (millis < Math.min(MAX_STEP_MILLIS, delay / Deletions.STEPS)) {
+        if (millis < stepMillis(delay)) {
             return;
         }
         try {

@@ -6,8 +6,10 @@ import io.apogeemq.store.archive.ObjectName;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -22,7 +24,6 @@ import java.util.stream.Stream;
 final class ForeignObjects {
 
     private static final int MAX_FOLDERS = 10_000;
-    private static final int REMOVED_PER_LISTING = 10_000;
 
     private static final int MAX_COUNTED = 20;
 
@@ -103,27 +104,27 @@ final class ForeignObjects {
                 .collect(Collectors.joining(", "));
     }
 
-    /** Deletes the foreign objects of one folder, but not those of folders below it. */
-    void remove(String folder) throws IOException {
-        List<String> names = new ArrayList<>();
-        do {
-            names.clear();
-            archive.objects.list(
-                    folder + '/',
-                    object -> {
-                        if (names.size() < REMOVED_PER_LISTING
-                                && folderOf(object.name()).equals(folder)
-                                && isForeign(object.name())) {
-                            names.add(object.name());
-                        }
-                    });
-            for (String name : names) {
-                archive.delete(name, "archiveRemove");
-            }
-        } while (names.size() == REMOVED_PER_LISTING);
+    /** The foreign files of one folder, but not those of folders below it. */
+    NavigableSet<String> filesIn(String folder) throws IOException {
+        NavigableSet<String> names = new TreeSet<>();
+        archive.objects.list(
+                folder + '/',
+                object -> {
+                    if (folderOf(object.name()).equals(folder) && isForeign(object.name())) {
+                        names.add(object.name());
+                    }
+                });
+        return names;
     }
 
-    private static String folderOf(String name) {
+    /** The same without unfinished uploads. */
+    NavigableSet<String> objectsIn(String folder) throws IOException {
+        NavigableSet<String> names = filesIn(folder);
+        names.removeIf(it -> ObjectName.parse(it).isEmpty());
+        return names;
+    }
+
+    static String folderOf(String name) {
         return name.substring(0, name.lastIndexOf('/'));
     }
 
@@ -131,12 +132,7 @@ final class ForeignObjects {
     private boolean isForeign(String name) {
         String unrecorded = uploading.get();
         return (unrecorded.isEmpty() || !name.startsWith(unrecorded)) // also its unfinished file
-                && ObjectName.parse(name)
-                        .flatMap(
-                                it ->
-                                        archive.chains
-                                                .inFolder(it.folder())
-                                                .filter(chain -> chain.has(it)))
-                        .isEmpty();
+                && !archive.chains.has(name)
+                && !archive.foreign.isRemoved(name);
     }
 }

@@ -3,6 +3,9 @@ package io.apogeemq.broker.archive;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.StoreState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +24,7 @@ final class Upkeep {
 
     private static final String ACCESS = "access";
     private static final String WRITABLE = "writable";
+    private static final String SALVAGE = "salvage";
     private static final String CHAIN = "chain ";
     private static final long CHECK_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long SURVEY_NANOS = Duration.ofHours(1).toNanos();
@@ -32,6 +36,9 @@ final class Upkeep {
 
     /** Held during each round and each request of an operator: a listing must not see a deletion half done. */
     final ReentrantLock lock = new ReentrantLock();
+
+    final Salvage salvage;
+    final Removals removals;
 
     private final Core core;
     private final FeatureHost host;
@@ -51,7 +58,8 @@ final class Upkeep {
             Archive archive,
             Unarchived unarchived,
             ForeignObjects foreign,
-            MissingObjects missing) {
+            MissingObjects missing,
+            Removals removals) {
         this.core = core;
         this.host = core.host();
         this.archive = archive;
@@ -59,6 +67,8 @@ final class Upkeep {
         this.retentions = new RaisedRetentions(archive);
         this.foreign = foreign;
         this.missing = missing;
+        this.removals = removals;
+        this.salvage = new Salvage(core, archive, unarchived, foreign);
         this.nextCheckNanos = host.clock().nanoTime();
         this.nextProbeNanos = nextCheckNanos;
         this.restsUntilNanos = nextCheckNanos;
@@ -112,6 +122,7 @@ final class Upkeep {
             isBusy = host.isMaster() && keepUp(now);
             archive.problems.clear(ACCESS);
             if (awaited != null) {
+                keepChainsInLog();
                 awaited.complete(null);
             }
         } catch (IOException | RuntimeException e) {
@@ -143,7 +154,31 @@ final class Upkeep {
             long took = host.clock().nanoTime() - now;
             restsUntilNanos = now + (took > LONG_SURVEY_NANOS ? 10 * took : 0);
         }
-        return !archive.chains.isRestored() && expiry.deleteDue();
+        if (archive.chains.isRestored()) {
+            return false;
+        }
+        replaceDamaged();
+        boolean hasRemoved = removals.deleteDue();
+        return expiry.deleteDue() || hasRemoved;
+    }
+
+    /** Its failure must not keep log files, whose room the copies may need. */
+    private void replaceDamaged() {
+        try {
+            salvage.replaceDamaged();
+            archive.problems.clear(SALVAGE);
+        } catch (IOException | RequestRefused e) {
+            archive.problems.set(SALVAGE, Problems.describe(e));
+        }
+    }
+
+    /** Log files are about to go, but never the newest one. */
+    private void keepChainsInLog() {
+        MessageStore store = host.store();
+        if (store.state() instanceof StoreState.Writable) {
+            long end = store.offsets().max();
+            archive.chains.recordAgain(end - end % store.replicaLog().fileBytes() + 1);
+        }
     }
 
     /** Its failure stops no deletion, which a full archive needs. A bucket may keep each version, so it is rare. */
@@ -170,7 +205,11 @@ final class Upkeep {
         var listing = new MissingObjects.Listing(archive.chains.all());
         foreign.find(listing::add);
         if (isSettled()) {
+            long rescued = missing.rescuedMessages();
             missing.compare(listing);
+            if (missing.rescuedMessages() > rescued) { // the later objects have become foreign
+                foreign.find(name -> {});
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.state.JsonTable;
+import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.error.MqException;
@@ -59,7 +60,6 @@ public final class LogTruncation {
     /** Of clients that commit nothing. One that restarts later would get all messages since the cut again. */
     private static final Duration UNCOMMITTED_WATCH_TIME = Duration.ofHours(1);
 
-    private static final Duration KEPT_TIME = Duration.ofMinutes(10); // over a restart
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /**
@@ -112,6 +112,7 @@ public final class LogTruncation {
 
     private final Map<String, SortedMap<Integer, Long>> ends; // by topic and queue id; else 0
     private volatile boolean isWatching;
+    private boolean trustsOnlyCommits; // set before the ports open
 
     LogTruncation(
             Duration watchTime,
@@ -123,6 +124,7 @@ public final class LogTruncation {
         this.watchTime = watchTime;
         this.isWatching = !watchTime.isZero();
         this.ends = ends;
+        this.trustsOnlyCommits = end(ends, LOG_END, 0) == 0;
         this.lightEnds = lightEnds;
         this.offsets = requireNonNull(offsets, "offsets");
         this.consumers = requireNonNull(consumers, "consumers");
@@ -184,9 +186,16 @@ public final class LogTruncation {
                         clock);
     }
 
+    /** As {@link #afterCrash}, after a {@link RecentCut}: the queues may have ended anywhere behind the committed offsets. */
+    LogTruncation afterEarlierCut(MessageStore store) {
+        LogTruncation watch = afterCrash(store);
+        watch.trustsOnlyCommits = true;
+        return watch;
+    }
+
     /** The clock may be wrong after a power cut, in either direction. */
     private static boolean isRecent(long timestamp, Clock clock) {
-        return Math.abs(clock.millis() - timestamp) < KEPT_TIME.toMillis();
+        return Math.abs(clock.millis() - timestamp) < RecentCut.KEPT_TIME.toMillis();
     }
 
     /**
@@ -315,8 +324,7 @@ public final class LogTruncation {
 
     /** A master that was alone may differ from its successor in a tail of any length. */
     private long trustedUpTo(long end, long committed) {
-        boolean isWholeLogInDoubt = end(ends, LOG_END, 0) == 0;
-        return isWholeLogInDoubt && committed != ConsumerOffsets.NO_OFFSET
+        return trustsOnlyCommits && committed != ConsumerOffsets.NO_OFFSET
                 ? committed
                 : Math.max(end, committed);
     }

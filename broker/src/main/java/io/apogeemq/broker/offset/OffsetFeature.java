@@ -33,6 +33,8 @@ import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.feature.Roles;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.state.RecentCut;
+import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicFeature;
@@ -260,15 +262,18 @@ public final class OffsetFeature {
 
     private LogTruncation openTruncation(FeatureHost host, Takeover takeover, TopicFeature topics) {
         MessageStore store = host.store();
-        var lastEnd = new LastLogEnd(store, host.configDir());
-        boolean hasShrunk =
-                !host.hasPredecessor()
-                        && (lastEnd.takeLoss()
-                                || table.isAheadOfStore(
-                                        it -> topics.configs().find(it).isPresent()));
-        if (host.isMaster()) {
-            host.onStop("log end", lastEnd::save);
+        boolean areGroupsAhead =
+                host.isMaster()
+                        && !host.hasPredecessor()
+                        && table.isAheadOfStore(it -> topics.configs().find(it).isPresent());
+        boolean mayBeShort = takeover.mayBeShort() || areGroupsAhead;
+        var cut = new RecentCut(store);
+        boolean followsCut = host.isMaster() && cut.isMarked();
+        // A new replica set also begins as if it were short.
+        if (areGroupsAhead || (mayBeShort && store.offsets().max() > 0)) {
+            cut.mark();
         }
+        host.every(EXPIRY_INTERVAL, "cut-expiry", () -> cut.expire(host.clock().nanoTime()));
         var opened =
                 LogTruncation.open(
                         store.smallFiles(),
@@ -276,8 +281,11 @@ public final class OffsetFeature {
                         store,
                         committed,
                         consumers,
-                        takeover.mayBeShort() || (hasShrunk && host.isMaster()),
+                        mayBeShort,
                         host.clock());
+        if (followsCut) {
+            return opened.afterEarlierCut(store);
+        }
         return takeover.distrustsCrashes() && store.hadCrashed()
                 ? opened.afterCrash(store)
                 : opened;

@@ -3,6 +3,7 @@ package io.apogeemq.broker.replication;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.replication.member.GroupMembers;
+import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.error.ErrorCategory;
@@ -99,6 +100,7 @@ public final class CatchUp {
                     e.getMessage());
         }
         if (store.offsets().max() > before) {
+            new RecentCut(store).mark(); // a standby does not say whether that part has one
             log.warn(
                     "the end of the log was lost, and is fetched from the standby bytes={}",
                     store.offsets().max() - before);

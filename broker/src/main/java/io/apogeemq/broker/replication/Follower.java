@@ -236,7 +236,7 @@ public final class Follower implements AutoCloseable {
     private void requireAllowed(long from, Master next) throws IOException {
         long end = store.offsets().max();
         ConfirmedFile file = store.replicaLog().knownConfirmed();
-        long confirmedEnd = confirmedEnd(from);
+        long confirmedEnd = confirmedEnd();
         Truncation.Verdict verdict =
                 new Truncation(from, end, confirmedEnd, consent(next)).decide(changes::canKeep);
         if (verdict == Truncation.Verdict.ALLOWED) {
@@ -258,7 +258,7 @@ public final class Follower implements AutoCloseable {
                         ? Standbys.CHOICE
                         : "To keep them, stop that master and make this broker the master."
                                 + " To give them up, stop this broker, "
-                                + (link.hasLost(from)
+                                + (link.hasLost()
                                         ? "move its store away"
                                         : "delete '" + file.path() + "'")
                                 + ", and start it";
@@ -273,9 +273,9 @@ public final class Follower implements AutoCloseable {
     }
 
     /** A standby gets only confirmed bytes. The offset itself may be the end of a filler. */
-    private long confirmedEnd(long lackedFrom) {
+    private long confirmedEnd() {
         long below =
-                site.isStandby() || link.hasLost(lackedFrom)
+                site.isStandby() || link.hasLost()
                         ? store.offsets().max()
                         : store.replicaLog().knownConfirmed().offset();
         return store.replicaLog().lastRecord(below).map(RecordMark::endOffset).orElse(0L);
@@ -296,7 +296,7 @@ public final class Follower implements AutoCloseable {
             return;
         }
         // The confirmed offset is a lower bound, so all of such a tail counts.
-        if (confirmedEnd(from) > from || consent(next) != Truncation.Consent.NONE) {
+        if (confirmedEnd() > from || consent(next) != Truncation.Consent.NONE) {
             store.losses().masterLacks(from);
         }
     }

@@ -5,6 +5,7 @@ import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.replication.member.BrokerCalls;
 import io.apogeemq.broker.replication.member.Marks;
+import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
@@ -45,7 +46,7 @@ final class MasterLink implements AutoCloseable {
     private boolean takesProof;
     private boolean asksToDiscard;
     private long masterStart;
-    private long lostFrom = LostEnd.NONE;
+    private boolean hasLost;
     private byte[] masterEpochs; // from its last answer
     private volatile Link link; // null: not connected
 
@@ -147,7 +148,10 @@ final class MasterLink implements AutoCloseable {
         isSynchronous = answer.isSynchronous() || epochs.isPresent();
         masterStart = answer.logStart();
         takesProof = answer.takesProof();
-        lostFrom = response.fields().longOr(LostEnd.NAME, LostEnd.NONE);
+        hasLost = response.fields().booleanOr(Replication.HAS_LOST_FIELD, false);
+        if (response.fields().booleanOr(RecentCut.NAME, false)) {
+            new RecentCut(store).mark();
+        }
         asksToDiscard = response.fields().booleanOr(Standbys.DISCARD_FIELD, false);
         return answer;
     }
@@ -157,9 +161,9 @@ final class MasterLink implements AutoCloseable {
         return masterStart;
     }
 
-    /** Whether an asynchronous master lacks the log from this offset on because of a restore or damage. */
-    boolean hasLost(long from) {
-        return !isSynchronous && from <= lostFrom;
+    /** Whether an asynchronous master lacks our tail for another reason than a failover or a power cut. */
+    boolean hasLost() {
+        return hasLost;
     }
 
     /** Whether the master is a standby that has given up confirmed messages, as an operator said. */

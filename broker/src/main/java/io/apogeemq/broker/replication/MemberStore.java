@@ -5,6 +5,8 @@ import io.apogeemq.broker.repair.LogLender;
 import io.apogeemq.broker.repair.OtherMembers;
 import io.apogeemq.broker.replication.member.GroupMembers;
 import io.apogeemq.broker.state.FetchedLog;
+import io.apogeemq.broker.state.LogEnds;
+import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.io.AtomicFile;
@@ -168,18 +170,22 @@ public final class MemberStore implements AutoCloseable {
         boolean isSynchronous = config.replication().isSynchronous();
         if (!isSynchronous && !isReplicated) {
             open(); // nobody else has what lies behind a hole
+            markDamagedEnd();
             requireNotWiped();
             return;
         }
         long flushed = closed.flushedOffset();
         boolean hadPowerCut = closed.hadPowerCut();
+        var ends = new LogEnds(files, config.configDir());
+        if (hadPowerCut) {
+            ends.expect(LogEnds.Cause.FAILOVER);
+        }
         openRepaired();
-        boolean endsInDamage =
-                store.damage().skippedRanges().stream()
-                        .anyMatch(it -> it.toPhysicalOffset() > store.offsets().max());
+        boolean endsInDamage = endsInDamage();
+        markDamagedEnd();
         truncateLostEnd();
         if (store.offsets().max() < flushed || (endsInDamage && !hadPowerCut)) {
-            new LostEnd(files, config.configDir()).note(store.offsets().max());
+            ends.expect(LogEnds.Cause.LOSS);
         }
         if (isSynchronous && lacksNameServers && (isIncomplete || store.offsets().max() == 0)) {
             throw new MqException(
@@ -197,6 +203,18 @@ public final class MemberStore implements AutoCloseable {
             catchUp.run(members, isSynchronous && isIncomplete ? SLAVES_TIMEOUT : Duration.ZERO);
             otherMembers.runningStandby(client).ifPresent(catchUp::fetchFromStandby);
             applyAll();
+        }
+    }
+
+    private boolean endsInDamage() {
+        return store.damage().skippedRanges().stream()
+                .anyMatch(it -> it.toPhysicalOffset() > store.offsets().max());
+    }
+
+    /** Consumers may have read what recovery has just removed, and the next start would see no trace of that. */
+    private void markDamagedEnd() {
+        if (endsInDamage() || store.damage().hasTornEnd()) {
+            new RecentCut(store).mark();
         }
     }
 

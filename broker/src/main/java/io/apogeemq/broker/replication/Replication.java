@@ -9,6 +9,8 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.replication.member.GroupMembers;
 import io.apogeemq.broker.replication.member.Marks;
 import io.apogeemq.broker.standby.site.Site;
+import io.apogeemq.broker.state.LogEnds;
+import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -48,13 +50,17 @@ public final class Replication implements AutoCloseable {
     private static final Duration ACCEPT_RETRY = Duration.ofSeconds(1);
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(100);
     private static final long MASTER_ID = 0;
+    private static final long MAX_VERIFIED_BYTES = 16 << 20;
+
+    /** In the answer to ATTACH_REPLICA: the replica must keep what follows the shared record. */
+    static final String HAS_LOST_FIELD = "hasLost";
 
     private final BrokerIdentity identity;
     private final MessageStore store;
     private final Machine machine;
     private final int epoch;
     private final boolean isSynchronous;
-    private final long lostFrom;
+    private final Optional<LogEnds> ends; // of an asynchronous master
     private final Optional<LogEpochs> epochs;
     private final Tickets tickets;
     private final ReplicaGate gate;
@@ -82,7 +88,10 @@ public final class Replication implements AutoCloseable {
         this.epoch = leadership.epoch();
         this.epochs = epochs;
         this.isSynchronous = config.isSynchronous();
-        this.lostFrom = new LostEnd(store.smallFiles(), host.configDir()).offset();
+        this.ends =
+                isSynchronous || epochs.isPresent()
+                        ? Optional.empty()
+                        : host.onMaster(() -> new LogEnds(store.smallFiles(), host.configDir()));
         this.tickets = new Tickets(epochs.isPresent());
         this.inSync =
                 new InSyncSet(
@@ -268,16 +277,41 @@ public final class Replication implements AutoCloseable {
                         ticket,
                         isSynchronous,
                         true);
+        boolean hasLost =
+                !isEqual
+                        && hasLost(
+                                shared < marks.size()
+                                        ? marks.get(shared).endOffset()
+                                        : mine.firstOffset());
+        boolean wasCut = new RecentCut(store).isMarked();
         reply.succeed(
                 out -> {
                     answer.write(out);
-                    out.put(LostEnd.NAME, lostFrom);
+                    out.put(HAS_LOST_FIELD, hasLost);
+                    out.put(RecentCut.NAME, wasCut);
                     if (site.maySlavesDiscard()) {
                         out.put(Standbys.DISCARD_FIELD, true);
                     }
                 },
                 epochs.map(it -> it.describe(identity, store.offsets().max()).toJson())
                         .orElse(new byte[0]));
+    }
+
+    /** An asynchronous master may lack what a failover or a power cut has taken, and nothing else. */
+    private boolean hasLost(long from) {
+        if (ends.isEmpty()) {
+            return false;
+        }
+        LogEnds.Start start = ends.get().firstFrom(from).orElse(null);
+        if (start == null || start.cause() != LogEnds.Cause.FAILOVER) {
+            return true;
+        }
+        long to = Math.min(start.logEnd(), from + MAX_VERIFIED_BYTES);
+        try {
+            return from < to && store.repairs().damageBetween(from, to).isPresent();
+        } catch (IOException e) {
+            return true; // what can't be read is damaged
+        }
     }
 
     private void requireMember(AttachReplicaRequestHeader header) {

@@ -41,6 +41,11 @@ public interface StateTable {
         return false;
     }
 
+    /** Whether an unused table may only have lost its file. All its records in the log are then replayed. */
+    default boolean mayHaveHadFile() {
+        return false;
+    }
+
     /**
      * Its size, if that can be millions. The file of such a table is written again only when replaying the journal
      * would cost as much as that, so rows that don't change cause no periodic work.

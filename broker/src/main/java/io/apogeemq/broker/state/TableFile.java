@@ -74,6 +74,13 @@ final class TableFile {
     long load(long ownLogEnd, long oldestStamp) {
         Optional<Long> read = table.canBeRebuilt() ? file.loadIfReadable() : file.load();
         isAbsent = read.isEmpty() && table.isUnused();
+        if (isAbsent && table.mayHaveHadFile()) {
+            continueAt(0);
+            isAbsent = false; // with a file, the next start need not look again
+            changed();
+            table.loaded(false);
+            return NONE;
+        }
         long stamp = read.orElse(isAbsent ? Math.min(oldestStamp, ownLogEnd) : NONE);
         savedStamp = Math.min(stamp, ownLogEnd);
         if (stamp > ownLogEnd || !(file.wasNewest() || isAbsent)) {

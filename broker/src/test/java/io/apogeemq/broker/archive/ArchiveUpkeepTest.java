@@ -240,6 +240,30 @@ class ArchiveUpkeepTest {
         succeeds(broker.change("remove", folder));
 
         Files.delete(ofOtherBroker);
+        broker.fixture.restart();
+        assertEquals(List.of(), broker.status().foreign());
+        assertEquals(2, broker.status().removals().get(0).objects());
+        assertEquals(own.size() + 2, broker.files().size());
+
+        broker.fixture.skip(Duration.ofHours(25));
+        until(() -> broker.status().removals().isEmpty());
         assertEquals(own, broker.files());
+    }
+
+    @Test
+    void anAdoptionRevokesARemovalAndAppendsToATopicThatIsInUse() {
+        broker.close();
+        broker = new ArchivingBroker(directory.resolve("empty"), archive);
+        broker.create("T", 1, "");
+        broker.send("T", 0, 1, 10);
+        succeeds(broker.change("remove", folder));
+
+        succeeds(broker.change("adopt", folder));
+        broker.fixture.restart();
+        succeeds(broker.change("adopt", folder));
+        broker.send("T", 0, 1, 10);
+
+        assertEquals(List.of(), broker.status().removals());
+        assertEquals(4, broker.read("T", 0).size());
     }
 }

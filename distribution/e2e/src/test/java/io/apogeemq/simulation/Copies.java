@@ -3,7 +3,6 @@ package io.apogeemq.simulation;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.store.archive.ArchiveLocation;
 import io.apogeemq.store.archive.ObjectIndex;
-import io.apogeemq.store.archive.ObjectName;
 import io.apogeemq.store.archive.ObjectReader;
 import io.apogeemq.store.archive.ObjectStore;
 import java.io.IOException;
@@ -27,14 +26,11 @@ final class Copies {
     private static final int BODY_POSITION = RecordLayout.headerBytes(8, 8);
     private static final int CHECKSUM_BYTES = 20;
 
-    private record Archived(String previous, List<String> names) {}
-
     private record Scan(byte[] bytes, List<String> names) {}
 
     private final Deployment deployment;
     private final Map<List<Object>, Scan> files = new HashMap<>(); // by broker and path
-    private final Map<String, Archived> objects = new HashMap<>();
-    private final Map<String, String> newestObjects = new HashMap<>(); // by folder
+    private final Map<String, List<String>> objects = new HashMap<>();
 
     Copies(Deployment deployment) {
         this.deployment = deployment;
@@ -80,19 +76,6 @@ final class Copies {
         return names;
     }
 
-    /** Without the objects of a history that was lost or given up, which no newer object continues. */
-    Set<String> inChains() {
-        List<String> existing = objects();
-        existing.forEach(this::inObject);
-        Set<String> names = new HashSet<>();
-        for (String newest : newestObjects.values()) {
-            Stream.iterate(newest, objects::containsKey, it -> objects.get(it).previous())
-                    .filter(existing::contains)
-                    .forEach(it -> names.addAll(inObject(it)));
-        }
-        return names;
-    }
-
     /** The names of all objects, sorted. */
     List<String> objects() {
         Path archive = deployment.archive();
@@ -107,20 +90,17 @@ final class Copies {
     }
 
     List<String> inObject(String object) {
-        return objects.computeIfAbsent(object, this::read).names();
+        return objects.computeIfAbsent(object, this::read);
     }
 
-    private Archived read(String object) {
+    private List<String> read(String object) {
         try (ObjectStore store =
                 new ArchiveLocation(deployment.archive().toString(), "", "", true).open()) {
             var reader = new ObjectReader(store);
             ObjectIndex index = reader.index(object);
-            newestObjects.put(ObjectName.parse(object).orElseThrow().folder(), object);
-            return new Archived(
-                    index.previous(),
-                    reader.blocks(index, index.blocks()).stream()
-                            .flatMap(it -> namesIn(it).stream())
-                            .toList());
+            return reader.blocks(index, index.blocks()).stream()
+                    .flatMap(it -> namesIn(it).stream())
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

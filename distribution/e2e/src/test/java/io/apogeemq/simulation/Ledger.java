@@ -68,13 +68,12 @@ final class Ledger {
                 confirmed.stream().map(Message::name).filter(gone::contains).toList());
     }
 
-    /** A server that has just seen the object may be deleting the expired log files with these messages. */
+    /** Replicas follow a master that has deleted its expired log files while the object was there. */
     void losesObjectWith(List<String> names) {
+        List<String> atMaster = copies.inLog(deployment.master());
         confirmed.stream()
-                .filter(
-                        it ->
-                                names.contains(it.name())
-                                        && isOlder(it, deployment.plan.logRetention()))
+                .filter(it -> names.contains(it.name()) && !atMaster.contains(it.name()))
+                .filter(it -> isOlder(it, deployment.plan.logRetention()))
                 .forEach(it -> givenUp.add(it.name()));
     }
 
@@ -92,15 +91,6 @@ final class Ledger {
         Set<String> tail = new HashSet<>(copies.inLog(from));
         copies.inLog(to).forEach(tail::remove);
         mayBeSetAside.addAll(tail);
-    }
-
-    /** The operator has accepted that groups don't get what the new site lacks. The old one must keep it. */
-    void switchedByForce(Site from, Site to) {
-        Set<String> kept = new HashSet<>(copies.inLog(to.master()));
-        from.brokers.stream()
-                .flatMap(it -> copies.inLog(it).stream())
-                .filter(it -> !kept.contains(it))
-                .forEach(everLost::add);
     }
 
     /** An operator accepts the loss of all that this broker's log lacks. */
@@ -140,8 +130,7 @@ final class Ledger {
     /** No group skips a message that is stored. Call when all logs agree, and the group is at the end of its queues. */
     void checkReceived(Set<String> received, Set<String> readable) {
         Set<String> stored = new HashSet<>(readable);
-        copies.inChains().stream().filter(it -> !givenUp.contains(it)).forEach(stored::add);
-        deployment.brokers().forEach(it -> stored.addAll(copies.inLog(it)));
+        stored.addAll(copies.stored());
         List<String> skipped =
                 unexpired()
                         .map(Message::name)

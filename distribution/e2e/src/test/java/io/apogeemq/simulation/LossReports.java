@@ -87,7 +87,11 @@ final class LossReports {
                     ledger.unexpired()
                             .filter(it -> it.topic() == topic && evident.contains(it))
                             .toList();
-            long reported = findings.stream().mapToLong(it -> count(it, topic)).sum();
+            long reported =
+                    findings.stream()
+                            .filter(it -> it.kind() != Kind.FOREIGN_OBJECTS)
+                            .mapToLong(it -> count(it, topic))
+                            .sum();
             time.check(
                     reported
                             >= missing.stream().map(Ledger.Message::queueOffset).distinct().count(),
@@ -99,6 +103,14 @@ final class LossReports {
                                     + " of "
                                     + missing.stream().map(Ledger.Message::name).toList());
         }
+    }
+
+    /** How many messages of a topic the findings of one kind name now. */
+    long count(Kind kind, Topic topic) {
+        return examine().stream()
+                .filter(it -> it.kind() == kind)
+                .mapToLong(it -> count(it, topic))
+                .sum();
     }
 
     private List<Finding> examine() {
@@ -113,14 +125,10 @@ final class LossReports {
         return findings;
     }
 
-    /** A question mark stands for messages that no queue knows. The warning of a forced takeover counts none. */
     private static long count(Finding finding, Topic topic) {
         String text = finding.evidence(Locale.ENGLISH);
         boolean isListed =
                 finding.kind() == Kind.MESSAGES_LOST || finding.kind() == Kind.FOREIGN_OBJECTS;
-        if (isListed && text.contains("?") && !finding.variant().equals("forced")) {
-            return Integer.MAX_VALUE;
-        }
         return Pattern.compile(
                         isListed ? topic + "=(\\d+)" : "lacks (\\d+) messages of topic '" + topic)
                 .matcher(text)

@@ -20,6 +20,7 @@ final class MishapScenario {
     final Traffic traffic;
     final Remedies remedies;
     final Mishaps mishaps;
+    final LossReports reports;
     private final Ledger ledger;
 
     private MishapScenario(Deployment deployment) {
@@ -30,6 +31,7 @@ final class MishapScenario {
         this.traffic = new Traffic(deployment, ledger);
         this.remedies = new Remedies(deployment, copies, ledger, traffic);
         this.mishaps = new Mishaps(deployment, copies, ledger, traffic, remedies);
+        this.reports = new LossReports(deployment, copies, ledger);
     }
 
     /**
@@ -109,7 +111,7 @@ final class MishapScenario {
         Set<String> received = traffic.consumeAll();
         Map<String, MessageExt> readable = traffic.readAll();
         ledger.checkReceived(received, readable.keySet());
-        new LossReports(deployment, copies, ledger).check(readable, this::restartAll);
+        reports.check(readable, this::restartAll);
         ledger.checkLastCopies();
     }
 

@@ -1,6 +1,7 @@
 package io.apogeemq.simulation;
 
 import io.apogeemq.store.crash.SimulatedDisk;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -165,10 +166,7 @@ final class Mishaps {
         anyOf(List.copyOf(broker.log().entrySet()))
                 .ifPresent(
                         file -> {
-                            int used = file.getValue().limit();
-                            while (file.getValue().get(used - 1) == 0) {
-                                used--;
-                            }
+                            int used = usedBytes(file.getValue());
                             damage(
                                     broker,
                                     time.anyOf(List.of(DamagedLogs.Kind.values())),
@@ -186,6 +184,14 @@ final class Mishaps {
                         broker.restartWith(
                                 downNanos,
                                 disk -> kind.strike(disk, BrokerHost.logFile(file), position)));
+    }
+
+    static int usedBytes(ByteBuffer file) {
+        int used = file.limit();
+        while (file.get(used - 1) == 0) {
+            used--;
+        }
+        return used;
     }
 
     void backUp() {

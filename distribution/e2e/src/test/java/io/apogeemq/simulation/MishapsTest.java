@@ -2,6 +2,7 @@ package io.apogeemq.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.e2e.Quick;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.store.crash.SeedRuns;
 import org.junit.jupiter.api.Test;
@@ -13,14 +14,17 @@ import org.junit.jupiter.api.Test;
 class MishapsTest {
     private static final int SEEDS = 10;
 
-    @Test
-    void noServerMakesAMishapWorse() {
+    @Quick
+@Test
+void theFirstSeedBreaksNoPromise() { MishapScenario.play(1, false); }
+
+@Test void noServerMakesAMishapWorse() {
         Long replayed = Long.getLong("crash.seed");
         if (replayed != null) {
             MishapScenario.play(replayed, true);
             return;
         }
-        SeedRuns.playFixed(
+        SeedRuns.playAfter(1, 
                 "mishaps",
                 SEEDS,
                 seed -> {

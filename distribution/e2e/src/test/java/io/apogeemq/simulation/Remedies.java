@@ -207,9 +207,7 @@ final class Remedies {
 
     void promote(Site site, boolean isForced) {
         if (deployment.run(site, isForced ? "standbyPromote --force" : "standbyPromote")) {
-            if (isForced) {
-                ledger.switchedByForce(deployment.active(), site);
-            }
+
             moveClientsTo(site);
         } else {
             mayBeNeeded();

@@ -6,12 +6,17 @@ import static io.apogeemq.simulation.Deployment.SHORT_LOG;
 import static io.apogeemq.simulation.Layout.Kind.ASYNC_MASTER;
 import static io.apogeemq.simulation.Layout.Kind.SYNC_MASTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.simulation.Deployment.Plan;
+import io.apogeemq.simulation.Deployment.Topic;
 import io.apogeemq.store.crash.SimulatedDisk;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sequences that few seeds of {@link MishapsTest} play. After each, the cluster must heal and keep the same promises. */
 class ScriptedMishapsTest {
@@ -158,7 +163,7 @@ class ScriptedMishapsTest {
     }
 
     @Test
-    void doctorCountsWhatOnlyAForeignObjectHas() {
+    void anAdoptionBringsBackWhatAnOlderStoreLacks() {
         MishapScenario.play(
                 new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
                 it -> {
@@ -167,6 +172,7 @@ class ScriptedMishapsTest {
                     it.pass(6);
                     it.mishaps.replaceDisk(it.deployment.master(), snapshot);
                     it.pass(3);
+                    assertTrue(it.reports.count(Kind.FOREIGN_OBJECTS, Topic.KEPT) > 0);
                 });
     }
 
@@ -181,6 +187,139 @@ class ScriptedMishapsTest {
                             it.deployment.standby().orElseThrow(), 5 * Timeline.SECOND);
                     old.kill(30 * Timeline.SECOND);
                     it.pass(30);
+                });
+    }
+
+    @Test
+    void aMasterBringsBackWhatWasDamagedWithTheRecordOfItsUpload() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                it -> {
+                    BrokerHost master = it.deployment.master();
+                    it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
+                    it.pass(4);
+                    it.traffic.stop();
+                    it.pass(4);
+                    master.stop(3 * Timeline.SECOND);
+                    it.pass(1);
+                    it.mishaps.loseTable(master, "archive.json", 0);
+                    it.mishaps.damage(master, DamagedLogs.Kind.SHORTENED_FILE, 0, 5000, 0);
+                    assertConsumesArchive(it);
+                });
+    }
+
+    @Test
+    void aVanishedObjectCostsNoLaterMessageThatIsDamagedInTheLog() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                it -> {
+                    it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
+                    long second = it.fillLog(2);
+                    it.fillLog(4);
+                    it.traffic.stop();
+                    it.mishaps.loseObject(it.copies.objects().get(0));
+                    it.mishaps.damage(it.deployment.master(), LOST_FILE, second, 0, 0);
+                    assertConsumesArchive(it);
+                });
+    }
+
+    @Test
+    void theLogReplacesTheLostTableOfAQuietArchive() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, false, SHORT_LOG),
+                it -> {
+                    it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
+                    it.pass(3);
+                    it.traffic.stop();
+                    it.pass(4);
+                    sendPlain(it, 100);
+                    it.pass(40);
+                    it.mishaps.loseTable(it.deployment.master(), "archive.json", 0);
+                    assertConsumesArchive(it);
+                });
+    }
+
+    /** Before any operator helps. */
+    private static void assertConsumesArchive(MishapScenario it) {
+        it.pass(6);
+        Set<String> skipped = it.copies.inArchive();
+        skipped.removeIf(name -> !name.startsWith("K"));
+        assertTrue(skipped.size() > 1);
+        skipped.removeAll(it.traffic.consumeAll());
+        assertEquals(Set.of(), skipped);
+    }
+
+    private static void sendPlain(MishapScenario it, int messages) {
+        for (int i = 0; i < messages; i++) {
+            assertTrue(it.traffic.send(Topic.PLAIN));
+        }
+    }
+
+    @Test
+    void anAsynchronousSlaveKeepsAFileFromTheMiddleOfItsMastersLog() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    long second = it.fillLog(2);
+                    long third = it.fillLog(3);
+                    it.pass(1);
+                    it.mishaps.damage(
+                            it.deployment.master(), LOST_FILE, second, 0, Timeline.SECOND);
+                    it.mishaps.damage(
+                            it.deployment.active().slaves().get(0), LOST_FILE, third, 0, 0);
+                });
+    }
+
+    @Test
+    void anAsynchronousSlaveKeepsWhatItsMasterTakesForATornEnd() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    it.traffic.stop();
+                    sendPlain(it, 1);
+                    it.time.sleep(50 * Timeline.MILLISECOND);
+                    BrokerHost master = it.deployment.master();
+                    it.deployment.active().slaves().get(0).kill(5 * Timeline.SECOND);
+                    it.mishaps.damage(
+                            master,
+                            DamagedLogs.Kind.ZEROED_PAGE,
+                            0,
+                            Mishaps.usedBytes(master.log().get(0L)) - 30,
+                            0);
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aConsumerLearnsOfReusedOffsetsAfterAnotherStartOrAFailover(boolean failsOver) {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    it.traffic.stop();
+                    BrokerHost master = it.deployment.master();
+                    int end = Mishaps.usedBytes(master.log().get(0L));
+                    sendPlain(it, 3);
+                    it.time.sleep(50 * Timeline.MILLISECOND);
+                    it.traffic.consume(Topic.PLAIN); // asks for its offset
+                    it.traffic.consume(Topic.PLAIN);
+                    it.deployment
+                            .brokers()
+                            .forEach(
+                                    each ->
+                                            it.mishaps.damage(
+                                                    each,
+                                                    DamagedLogs.Kind.SHORTENED_FILE,
+                                                    0,
+                                                    end,
+                                                    0));
+                    it.remedies.heal();
+                    sendPlain(it, 5);
+                    it.pass(1);
+                    if (failsOver) {
+                        it.deployment.active().promoteSlave();
+                    } else {
+                        master.kill(0);
+                    }
                 });
     }
 }

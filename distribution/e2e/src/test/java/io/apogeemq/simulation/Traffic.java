@@ -107,7 +107,7 @@ final class Traffic {
     }
 
     /** Makes the consumer's next request, and returns the answer if that was a pull. */
-    private Optional<RemotingCommand> consume(Topic topic) {
+    Optional<RemotingCommand> consume(Topic topic) {
         Map<Topic, Long> own = offsets; // a restart makes the answer void
         if (!own.containsKey(topic)) {
             committed(topic).ifPresent(it -> own.put(topic, it));

@@ -108,6 +108,18 @@ public final class RecordProbe {
         return physicalOffset + Math.min(extent, room);
     }
 
+    /** Passes the zeros in the range that was read last. A record begins with its size, which is not 0. */
+    public long behindZeros(MappedFile of, long physicalOffset) {
+        int position = (int) (physicalOffset - of.firstOffset());
+        while (file == of
+                && position >= readableFrom
+                && position <= readableTo - Long.BYTES
+                && of.buffer().getLong(position) == 0) {
+            position += Integer.BYTES;
+        }
+        return of.firstOffset() + position;
+    }
+
     /**
      * Whether these bytes can be read; they are then in the page cache. The caller holds a lease of
      * the file.

@@ -139,7 +139,7 @@ public final class LogReplay {
             } else if (probe.inspect(file, at, fileLimit) == RecordCheck.VALID) {
                 return at;
             } else {
-                at = probe.behindDamage(file, at, fileLimit);
+                at = probe.behindZeros(file, probe.behindDamage(file, at, fileLimit));
             }
         }
         return Math.min(at, fileLimit);

@@ -4,7 +4,8 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.config.BrokerConfigKeys;
-import io.apogeemq.broker.replication.LostEnd;
+import io.apogeemq.broker.state.LogEnds;
+import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.MessageStore;
@@ -149,7 +150,8 @@ public final class Restore {
         files.createMarker(config.configDir().resolve("isSlave"));
         // A slave that still runs must not lose what is newer than the backup.
         files.createMarker(config.configDir().resolve("isReplicated"));
-        new LostEnd(files, config.configDir()).note(logEnd);
+        new LogEnds(files, config.configDir()).expect(LogEnds.Cause.LOSS);
+        new RecentCut(files, config.store().rootDir()).mark(); // the backup may have followed one
         return damagedBytes;
     }
 

@@ -14,10 +14,11 @@ import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Shows and changes the archive of masters. Threads: confined to the main thread. */
 public final class ArchiveCommands {
@@ -46,7 +47,7 @@ public final class ArchiveCommands {
                                 OptionTexts.flag(
                                         "a",
                                         "all",
-                                        "every topic that has one folder of foreign objects")))
+                                        "every folder of foreign objects that leaves no choice")))
                 .examples(BROKER + " --all", BROKER + FOLDER)
                 .runs(ArchiveCommands::adopt);
     }
@@ -133,19 +134,29 @@ public final class ArchiveCommands {
         }
     }
 
-    /** Leftovers in the folder of a topic that the broker has are nothing to adopt, unless it was restored. */
+    /** A topic that the broker has takes each of its folders. Any other can be made from only one. */
     private static List<List<String>> foldersByTopic(ArchiveStatus status) {
-        List<String> own = status.topics().stream().map(ArchiveStatus.Topic::folder).toList();
-        return List.copyOf(
-                status.foreign().stream()
-                        .map(ArchiveStatus.Foreign::folder)
-                        .filter(folder -> status.restored() || !own.contains(folder))
-                        .collect(
-                                Collectors.groupingBy(
-                                        folder -> folder.substring(0, folder.lastIndexOf('/') + 1),
-                                        TreeMap::new,
-                                        Collectors.toList()))
-                        .values());
+        Set<String> existing = new HashSet<>();
+        Set<String> ofDeleted = new HashSet<>();
+        for (ArchiveStatus.Topic topic : status.topics()) {
+            if (topic.deletedMillis() == 0) {
+                existing.add(topic.topic());
+            } else {
+                ofDeleted.add(topic.folder());
+            }
+        }
+        Map<String, List<String>> choices = new TreeMap<>();
+        for (ArchiveStatus.Foreign foreign : status.foreign()) {
+            String folder = foreign.folder();
+            String parent = folder.substring(0, Math.max(0, folder.lastIndexOf('/')));
+            String topic = parent.substring(parent.lastIndexOf('/') + 1);
+            if (!ofDeleted.contains(folder)) {
+                choices.computeIfAbsent(
+                                existing.contains(topic) ? folder : parent, it -> new ArrayList<>())
+                        .add(folder);
+            }
+        }
+        return List.copyOf(choices.values());
     }
 
     private static void showStatus(Invocation call) {
@@ -168,6 +179,15 @@ public final class ArchiveCommands {
                     "restored from a backup: it only reads the archive until 'mqadmin archiveRelease'");
         }
         status.problems().forEach(problem -> out.println("PROBLEM  " + problem));
+        status.removals()
+                .forEach(
+                        it ->
+                                out.println(
+                                        toDelete(
+                                                it.objects(),
+                                                it.folder(),
+                                                it.deleteInMillis(),
+                                                "archiveAdopt")));
         if (status.topics().isEmpty() && status.foreign().isEmpty()) {
             return;
         }
@@ -204,15 +224,19 @@ public final class ArchiveCommands {
         for (ArchiveStatus.Topic topic : status.topics()) {
             if (topic.objectsToDelete() > 0) {
                 out.println(
-                        "TO DELETE  %d objects in %s, beginning in about %d minutes; %s brings them back"
-                                .formatted(
-                                        topic.objectsToDelete(),
-                                        topic.folder(),
-                                        Duration.ofMillis(topic.deleteInMillis()).toMinutes(),
-                                        topic.deletedMillis() == 0
-                                                ? "a longer retention"
-                                                : "archiveAdopt"));
+                        toDelete(
+                                topic.objectsToDelete(),
+                                topic.folder(),
+                                topic.deleteInMillis(),
+                                topic.deletedMillis() == 0
+                                        ? "a longer retention"
+                                        : "archiveAdopt"));
             }
         }
+    }
+
+    private static String toDelete(long objects, String folder, long inMillis, String remedy) {
+        return "TO DELETE  %d objects in %s, beginning in about %d minutes; %s brings them back"
+                .formatted(objects, folder, Duration.ofMillis(inMillis).toMinutes(), remedy);
     }
 }

@@ -18,7 +18,8 @@ public record ArchiveStatus(
         boolean restored,
         List<String> problems,
         List<Topic> topics,
-        List<Foreign> foreign)
+        List<Foreign> foreign,
+        List<Removal> removals)
         implements BoundBody {
 
     /**
@@ -80,10 +81,25 @@ public record ArchiveStatus(
         }
     }
 
+    /** Foreign objects of one folder that were given up, and wait for their deletion. */
+    @Wire.InOrder
+    public record Removal(String folder, long objects, long deleteInMillis) implements BoundBody {}
+
+    /** Without removals. */
+    public ArchiveStatus(
+            String location,
+            boolean restored,
+            List<String> problems,
+            List<Topic> topics,
+            List<Foreign> foreign) {
+        this(location, restored, problems, topics, foreign, List.of());
+    }
+
     public ArchiveStatus {
         problems = List.copyOf(problems);
         topics = List.copyOf(topics);
         foreign = List.copyOf(foreign);
+        removals = List.copyOf(removals);
     }
 
     public static ArchiveStatus fromJson(byte[] body) {
