@@ -57,7 +57,7 @@ final class Salvage {
         return core.topics()
                         .configs()
                         .find(topic)
-                        .filter(it -> it.isPacked() == found.topic().isPacked())
+                        .filter(it -> it.layout() == found.topic().layout())
                         .isPresent()
                 && !isOfDeletedTopic(found.chain().folder())
                 && (archive.chains.isRestored()

@@ -75,6 +75,7 @@ public final class ClientOffsets {
 
     /** Commits the offset that a pull carries. Pulls without one are of consumers that can seek. */
     public void onPull(PullMessageRequestHeader pull, Connection client) {
+        truncation.beforeFirstCommit(pull, client);
         if (PullSysFlag.has(pull.sysFlag(), PullSysFlag.COMMIT_OFFSET)) {
             advance(
                     pull.consumerGroup(),

@@ -112,7 +112,7 @@ public final class LogTruncation {
 
     private final Map<String, SortedMap<Integer, Long>> ends; // by topic and queue id; else 0
     private volatile boolean isWatching;
-    private boolean trustsOnlyCommits; // set before the ports open
+    private boolean followsCut; // set before the ports open
 
     LogTruncation(
             Duration watchTime,
@@ -124,7 +124,7 @@ public final class LogTruncation {
         this.watchTime = watchTime;
         this.isWatching = !watchTime.isZero();
         this.ends = ends;
-        this.trustsOnlyCommits = end(ends, LOG_END, 0) == 0;
+
         this.lightEnds = lightEnds;
         this.offsets = requireNonNull(offsets, "offsets");
         this.consumers = requireNonNull(consumers, "consumers");
@@ -189,7 +189,7 @@ public final class LogTruncation {
     /** As {@link #afterCrash}, after a {@link RecentCut}: the queues may have ended anywhere behind the committed offsets. */
     LogTruncation afterEarlierCut(MessageStore store) {
         LogTruncation watch = afterCrash(store);
-        watch.trustsOnlyCommits = true;
+        watch.followsCut = true;
         return watch;
     }
 
@@ -285,6 +285,32 @@ public final class LogTruncation {
     }
 
     /**
+     * Gives a group an offset to go back to, if its first commits have been lost with an earlier cut. Call before the
+     * commit of a pull. Hot.
+     */
+    void beforeFirstCommit(PullMessageRequestHeader pull, Connection connection) {
+        String group = pull.consumerGroup();
+        String topic = pull.topic();
+        int queueId = pull.queueId();
+        if (watches(topic)
+                && areEndsInDoubt()
+                && PullSysFlag.has(pull.sysFlag(), PullSysFlag.COMMIT_OFFSET)
+                && offsets.committed(group, topic, queueId) == ConsumerOffsets.NO_OFFSET
+                && !wasAnswered(topic, queueId, pull.queueOffset(), connection)
+                && !isKnown(
+                        reader(consumers.find(group), group, topic, queueId, connection),
+                        connection)) {
+            long reached = Math.min(pull.commitOffset(), end(topic, queueId));
+            offsets.commit(
+                    group,
+                    topic,
+                    queueId,
+                    Math.max(0, reached - CLIENT_SPAN),
+                    connection.remoteAddress());
+        }
+    }
+
+    /**
      * Where a consumer continues that has consumed more than its queue has, or {@link
      * ConsumerOffsets#NO_OFFSET} for any other. This needs no watch: if a whole store was replaced,
      * only its consumers know of the loss.
@@ -324,9 +350,14 @@ public final class LogTruncation {
 
     /** A master that was alone may differ from its successor in a tail of any length. */
     private long trustedUpTo(long end, long committed) {
-        return trustsOnlyCommits && committed != ConsumerOffsets.NO_OFFSET
+        boolean isWholeLogInDoubt = end(ends, LOG_END, 0) == 0 || areEndsInDoubt();
+        return isWholeLogInDoubt && committed != ConsumerOffsets.NO_OFFSET
                 ? committed
                 : Math.max(end, committed);
+    }
+
+    private boolean areEndsInDoubt() {
+        return followsCut && !isOver(RecentCut.KEPT_TIME);
     }
 
     private static Reader anybodyIn(String lightQueue) {

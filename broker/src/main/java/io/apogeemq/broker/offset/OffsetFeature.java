@@ -34,7 +34,6 @@ import io.apogeemq.broker.feature.Roles;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.state.RecentCut;
-import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicFeature;

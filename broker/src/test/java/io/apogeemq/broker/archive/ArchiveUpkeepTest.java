@@ -245,7 +245,7 @@ class ArchiveUpkeepTest {
         assertEquals(2, broker.status().removals().get(0).objects());
         assertEquals(own.size() + 2, broker.files().size());
 
-        broker.fixture.skip(Duration.ofHours(25));
+        broker.set("archiveDeleteDelay=200");
         until(() -> broker.status().removals().isEmpty());
         assertEquals(own, broker.files());
     }

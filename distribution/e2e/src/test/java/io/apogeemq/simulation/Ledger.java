@@ -127,19 +127,18 @@ final class Ledger {
                                 + destroyed);
     }
 
+    /** What every group must get of these stored messages. It may have passed one that had no copy for a while. */
+    Stream<Message> owed(Set<String> stored) {
+        return unexpired()
+                .filter(it -> stored.contains(it.name()) && !everLost.contains(it.name()));
+    }
+
     /** No group skips a message that is stored. Call when all logs agree, and the group is at the end of its queues. */
     void checkReceived(Set<String> received, Set<String> readable) {
         Set<String> stored = new HashSet<>(readable);
         stored.addAll(copies.stored());
         List<String> skipped =
-                unexpired()
-                        .map(Message::name)
-                        .filter(
-                                it ->
-                                        stored.contains(it)
-                                                && !everLost.contains(it)
-                                                && !received.contains(it))
-                        .toList();
+                owed(stored).map(Message::name).filter(it -> !received.contains(it)).toList();
         time.check(
                 skipped.isEmpty(),
                 () ->

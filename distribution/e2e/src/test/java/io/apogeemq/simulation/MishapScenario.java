@@ -3,6 +3,7 @@ package io.apogeemq.simulation;
 import io.apogeemq.common.message.MessageExt;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -111,6 +112,8 @@ final class MishapScenario {
         Set<String> received = traffic.consumeAll();
         Map<String, MessageExt> readable = traffic.readAll();
         ledger.checkReceived(received, readable.keySet());
+        List<Ledger.Message> skipped = traffic.popAll(() -> ledger.owed(readable.keySet()));
+        time.check(skipped.isEmpty(), () -> Ledger.SKIPPED + "these by POP: " + skipped);
         reports.check(readable, this::restartAll);
         ledger.checkLastCopies();
     }

@@ -2,8 +2,8 @@ package io.apogeemq.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.e2e.Quick;
 import io.apogeemq.e2e.Nightly;
+import io.apogeemq.e2e.Quick;
 import io.apogeemq.store.crash.SeedRuns;
 import org.junit.jupiter.api.Test;
 
@@ -15,16 +15,20 @@ class MishapsTest {
     private static final int SEEDS = 10;
 
     @Quick
-@Test
-void theFirstSeedBreaksNoPromise() { MishapScenario.play(1, false); }
+    @Test
+    void theFirstSeedBreaksNoPromise() {
+        MishapScenario.play(1, false);
+    }
 
-@Test void noServerMakesAMishapWorse() {
+    @Test
+    void noServerMakesAMishapWorse() {
         Long replayed = Long.getLong("crash.seed");
         if (replayed != null) {
             MishapScenario.play(replayed, true);
             return;
         }
-        SeedRuns.playAfter(1, 
+        SeedRuns.playAfter(
+                1,
                 "mishaps",
                 SEEDS,
                 seed -> {

@@ -10,9 +10,13 @@ import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.simulation.Deployment.Topic;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,18 +26,24 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A producer and a consumer of all topics of a {@link Deployment}. They use the master of the active site. */
+/** A producer, a pulling and a popping consumer of all topics of a {@link Deployment}. They use the master of the active site. */
 final class Traffic {
     private static final Logger log = LoggerFactory.getLogger(Traffic.class);
+
+    private static final String POP_GROUP = "poppers";
+    private static final long INVISIBLE_MILLIS = 2000;
 
     private final Timeline time;
     private final Deployment deployment;
     private final Ledger ledger;
     private final RoutedClient client;
     private final Set<String> received = new HashSet<>();
+    private final Set<String> popped = new HashSet<>();
+    private final Set<Topic> withLostObjects = EnumSet.noneOf(Topic.class);
     private Map<Topic, Long> offsets = new EnumMap<>(Topic.class);
     private long pausedUntil;
     private int sent;
@@ -60,6 +70,7 @@ final class Traffic {
                 () -> {
                     if (!isStopped && time.now() >= pausedUntil) {
                         consume(time.anyOf(List.of(Topic.values())));
+                        pop(time.anyOf(List.of(Topic.values())));
                     }
                     return !isStopped;
                 });
@@ -125,7 +136,11 @@ final class Traffic {
                 it -> {
                     own.put(
                             topic,
-                            take(it, offset, message -> received.add(Reader.nameOf(message))));
+                            take(
+                                    topic,
+                                    it,
+                                    offset,
+                                    message -> received.add(Reader.nameOf(message))));
                     log.info(
                             "pulled {} from={} to={} code={}",
                             topic,
@@ -134,6 +149,58 @@ final class Traffic {
                             it.code());
                 });
         return answer;
+    }
+
+    private void pop(Topic topic) {
+        var header =
+                new PopMessageRequestHeader(
+                        POP_GROUP,
+                        topic.name(),
+                        PopMessageRequestHeader.ANY_QUEUE,
+                        PopMessageRequestHeader.MAX_MESSAGES,
+                        INVISIBLE_MILLIS,
+                        0,
+                        0,
+                        PopMessageRequestHeader.FROM_FIRST,
+                        "",
+                        "",
+                        false,
+                        "",
+                        false);
+        List<PoppedMessage> messages =
+                call(RemotingCommand.request(RequestCode.POP_MESSAGE, header))
+                        .filter(RoutedClient::isSuccess)
+                        .map(it -> PoppedMessage.allOf(it, BrokerHost.NAME))
+                        .orElse(List.of());
+        for (PoppedMessage it : messages) {
+            String name = Reader.nameOf(it.message());
+            log.info("popped {} queueOffset={}", name, it.message().queueOffset());
+            popped.add(name);
+            call(
+                    RemotingCommand.request(
+                            RequestCode.ACK_MESSAGE,
+                            AckMessageRequestHeader.of(
+                                    POP_GROUP, topic.name(), it.receipt(), true)));
+        }
+    }
+
+    /** Lets the popping group work until it has these messages, and returns the rest. It rightly waits at a lost object. */
+    List<Ledger.Message> popAll(Supplier<Stream<Ledger.Message>> wanted) {
+        long deadline = time.now() + Remedies.PATIENCE;
+        while (true) {
+            List<Ledger.Message> missing =
+                    wanted.get()
+                            .filter(
+                                    it ->
+                                            !popped.contains(it.name())
+                                                    && !withLostObjects.contains(it.topic()))
+                            .toList();
+            if (missing.isEmpty() || time.now() > deadline) {
+                return missing;
+            }
+            missing.stream().map(Ledger.Message::topic).distinct().forEach(this::pop);
+            time.sleep(Timeline.SECOND / 4);
+        }
     }
 
     private Optional<Long> committed(Topic topic) {
@@ -147,12 +214,16 @@ final class Traffic {
     }
 
     /** Once the traffic has stopped, an operator moves readers past each message whose object is lost. */
-    private long take(RemotingCommand answer, long offset, Consumer<MessageExt> listener) {
+    private long take(
+            Topic topic, RemotingCommand answer, long offset, Consumer<MessageExt> listener) {
         RecordDecoder.decodeAll(answer.bodyBytes()).forEach(listener);
         boolean isLost =
                 isStopped
                         && answer.code() == ResponseCode.SYSTEM_BUSY
                         && answer.remark().contains("NoSuchFile");
+        if (isLost) {
+            withLostObjects.add(topic);
+        }
         return answer.fields().longOr("nextBeginOffset", isLost ? offset + 1 : offset);
     }
 
@@ -183,6 +254,7 @@ final class Traffic {
                                 it ->
                                         offset.set(
                                                 take(
+                                                        topic,
                                                         it,
                                                         offset.get(),
                                                         message ->
