@@ -5,6 +5,7 @@ import io.apogeemq.broker.access.UserSources;
 import io.apogeemq.broker.ack.ChangeAcks;
 import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.archive.ArchiveFeature;
+import io.apogeemq.broker.archive.LongRetentions;
 import io.apogeemq.broker.archive.read.ArchiveReadFeature;
 import io.apogeemq.broker.budget.BudgetFeature;
 import io.apogeemq.broker.config.LiveConfig;
@@ -179,7 +180,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var pops = new PopFeature(core, delays, flow, pulls, lite);
             var letters = new DeadLetterFeature(core).table();
             var copyJobs = new CopyJobFeature(core, delays, pops, letters);
-            new RetentionFeature(core, copyJobs, archive::isConfigured);
+            new LongRetentions(core, archive, new RetentionFeature(core, copyJobs).retentions());
             new GrowthFeature(core, delays);
             new QueryFeature(host, state);
             new LookupFeature(core, delays, transactions, pops, letters);

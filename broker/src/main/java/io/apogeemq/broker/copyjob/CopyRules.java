@@ -11,15 +11,14 @@ import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.store.append.AppendRequest;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Checks the requests of copy jobs; each check throws {@link RequestRefused}. Threads: safe for any thread. */
 final class CopyRules {
-    private static final int MAX_RANGES = 1024;
     private static final int MAX_RATE = 10_000_000;
     private static final int MAX_NAME_LENGTH = 600;
     private static final Pattern NAME = Pattern.compile("[ -~]{1," + MAX_NAME_LENGTH + "}");
@@ -40,6 +39,11 @@ final class CopyRules {
         checkRanges(order.ranges());
         if (order.ranges().isEmpty()) {
             throw invalid("a copy job needs the range of at least one queue");
+        }
+        if (!order.spread()
+                && order.ranges().stream().map(CopyRange::queueId).distinct().count()
+                        < order.ranges().size()) {
+            throw invalid("a job that keeps the order needs one range for each queue");
         }
         if (order.name().startsWith(Redrives.JOB_PREFIX)) {
             throw invalid(
@@ -100,18 +104,23 @@ final class CopyRules {
     }
 
     static void checkRanges(List<CopyRange> ranges) {
-        if (ranges.size() > MAX_RANGES) {
+        if (ranges.size() > CopyRange.MAX_IN_A_JOB) {
             throw invalid(
-                    "a copy job can read at most " + MAX_RANGES + " queues, not " + ranges.size());
+                    "a copy job can read at most "
+                            + CopyRange.MAX_IN_A_JOB
+                            + " queues, not "
+                            + ranges.size());
         }
-        Set<Integer> queueIds = new HashSet<>();
+        Map<Integer, Long> ends = new HashMap<>();
         for (CopyRange range : ranges) {
             checkPosition(range.queueId(), range.fromOffset());
-            if (range.endOffset() < range.fromOffset() || !queueIds.add(range.queueId())) {
+            Long before = ends.put(range.queueId(), range.endOffset());
+            if (range.endOffset() < range.fromOffset()
+                    || (before != null && before > range.fromOffset())) {
                 throw invalid(
                         "queue "
                                 + range.queueId()
-                                + " needs one range, which does not end before it begins");
+                                + " needs one range after the other, and none may end before it begins");
             }
         }
     }

@@ -108,11 +108,14 @@ final class DivertProcessor implements RequestProcessor {
     private CopyOrder backlog(DivertOrder order) {
         String topic = order.topic();
         rules.checkTopic(topic);
+        Reader reader = readerOf(order);
         List<CopyRange> ranges = new ArrayList<>();
+        List<CopyRange> finished = new ArrayList<>();
         for (int queueId = 0, queues = require(topic).readQueueNums();
                 queueId < queues;
                 queueId++) {
-            QueueStanding at = readerOf(order).standing(queueId);
+            QueueStanding at = reader.standing(queueId);
+            finished.addAll(reader.finished(queueId));
             long from = at.within(at.firstOpen());
             ranges.add(new CopyRange(queueId, from, topics.isMirror(topic) ? from : at.end()));
         }
@@ -122,7 +125,7 @@ final class DivertProcessor implements RequestProcessor {
                 topic,
                 order.targetTopic(),
                 true,
-                ranges,
+                CopyRange.without(ranges, finished),
                 order.messagesPerSecond());
     }
 
@@ -189,7 +192,9 @@ final class DivertProcessor implements RequestProcessor {
     private void start(DivertOrder order, CopyOrder planned, Rights starter) {
         Map<Integer, Long> ends =
                 planned.ranges().stream()
-                        .collect(Collectors.toMap(CopyRange::queueId, CopyRange::endOffset));
+                        .collect(
+                                Collectors.toMap(
+                                        CopyRange::queueId, CopyRange::endOffset, Math::max));
         engine.change(
                 () -> {
                     engine.claim(planned.name(), false, starter);

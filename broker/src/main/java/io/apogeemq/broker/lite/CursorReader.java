@@ -6,11 +6,13 @@ import io.apogeemq.broker.offset.QueueStanding;
 import io.apogeemq.broker.offset.Reader;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.common.topic.LightQueueName;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.store.MessageStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * A lite group in one channel, or in the sum of all.
@@ -22,7 +24,7 @@ record CursorReader(
         MessageStore store,
         Optional<LiteGroups> groups,
         String group,
-        String parent,
+        TopicConfig parent,
         String channel)
         implements Reader {
 
@@ -41,9 +43,20 @@ record CursorReader(
         if (!isSummed()) {
             return QueueStanding.of(place().offset(), store, queue(), queueId);
         }
-        return sums().filter(it -> queueId == 0)
-                .map(LiteGroup.Sums::standing)
-                .orElse(new QueueStanding(ConsumerOffsets.NO_OFFSET, 0, 0, Optional.empty()));
+        return queueId > 0
+                ? unread(0)
+                : sums().map(LiteGroup.Sums::standing).orElseGet(() -> unread(storedInParent()));
+    }
+
+    private static QueueStanding unread(long messages) {
+        return new QueueStanding(ConsumerOffsets.NO_OFFSET, 0, messages, Optional.empty());
+    }
+
+    private long storedInParent() {
+        String topic = parent.topicName();
+        return IntStream.range(0, parent.readQueueNums())
+                .mapToLong(id -> store.maxOffset(topic, id) - store.minOffset(topic, id))
+                .sum();
     }
 
     Progress.Place place() {
@@ -65,15 +78,15 @@ record CursorReader(
 
     @Override
     public long resets(int queueId) {
-        return sums().map(LiteGroup.Sums::epoch).orElse(0L);
+        return queueId > 0 ? 0 : sums().map(LiteGroup.Sums::epoch).orElse(0L);
     }
 
     @Override
     public void requireMovable() {
         if (isSummed()) {
             throw RequestRefused.invalid(
-                    "group '%s' reads the lite topics of '%s', and has no offsets in its queues: to move it in one, name the topic '%s' (skipMessage --liteTopic NAME), or subscribe with an offset option"
-                            .formatted(group, parent, LightQueueName.ofChannel(parent, "NAME")));
+                    "group '%s' reads the lite topics of '%s', and has no offsets in its queues: to move it in a lite topic, use skipMessage --liteTopic, or subscribe with an offset option"
+                            .formatted(group, parent.topicName()));
         }
     }
 
@@ -81,17 +94,17 @@ record CursorReader(
     @Override
     public List<StateEntry> moveTo(Map<Integer, Long> targets) {
         if (!isSummed()) {
-            groups.orElseThrow().move(group, parent, channel, targets.get(0));
+            groups.orElseThrow().move(group, parent.topicName(), channel, targets.get(0));
         }
         return List.of();
     }
 
     private String queue() {
-        return LightQueueName.ofChannel(parent, channel);
+        return LightQueueName.ofChannel(parent.topicName(), channel);
     }
 
     private Optional<LiteGroup> reading() {
-        return groups.map(it -> it.findOrNull(group, parent));
+        return groups.map(it -> it.findOrNull(group, parent.topicName()));
     }
 
     private Optional<LiteGroup.Sums> sums() {

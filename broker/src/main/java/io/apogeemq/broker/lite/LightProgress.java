@@ -34,13 +34,18 @@ final class LightProgress implements Progress.Keeper {
 
     @Override
     public Optional<Reader> readerOf(String group, String topic) {
-        String parent = settings.liteParentOf(group);
-        return (topic.equals(parent) || LightQueueName.parentIn(topic).equals(parent))
-                        && isLite(parent)
-                ? Optional.of(
-                        new CursorReader(
-                                store, groups, group, parent, LightQueueName.channelIn(topic)))
-                : Optional.empty();
+        return cursorOf(group, topic).map(Reader.class::cast);
+    }
+
+    private Optional<CursorReader> cursorOf(String group, String topic) {
+        String channel = LightQueueName.channelIn(topic);
+        String parent = channel.isEmpty() ? topic : LightQueueName.parentIn(topic);
+        return topics.find(parent)
+                .filter(
+                        it ->
+                                LiteAttributes.isLite(it)
+                                        && settings.liteParentOf(group).equals(parent))
+                .map(it -> new CursorReader(store, groups, group, it, channel));
     }
 
     @Override
@@ -84,7 +89,8 @@ final class LightProgress implements Progress.Keeper {
     /** In every channel: the subscriptions of a client that is offline are not known. */
     private Stream<Progress.Place> cursors(String group, String topic) {
         return LiteGroup.channels(store, topic)
-                .map(channel -> new CursorReader(store, groups, group, topic, channel).place());
+                .flatMap(it -> cursorOf(group, LightQueueName.ofChannel(topic, it)).stream())
+                .map(CursorReader::place);
     }
 
     private Stream<Progress.Place> offsets(String group, String topic) {

@@ -3,7 +3,8 @@ package io.apogeemq.broker.lookup;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.group.RetryRules;
-import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.offset.Progress;
+import io.apogeemq.broker.offset.Reader;
 import io.apogeemq.broker.pop.LeaseState;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.redelivery.SourceRecord;
@@ -29,7 +30,7 @@ final class GroupFailures {
     private static final int MAX_GROUPS = 100;
 
     private final MessageStore store;
-    private final ConsumerOffsets offsets;
+    private final Progress progress;
     private final RetryRules rules;
     private final Copies copies;
     private final DelayFeature delays;
@@ -39,7 +40,7 @@ final class GroupFailures {
     GroupFailures(
             Core core, Copies copies, DelayFeature delays, PopFeature pops, LetterTable letters) {
         this.store = core.host().store();
-        this.offsets = core.offsets().committed();
+        this.progress = core.progress();
         this.rules = core.groups().retries();
         this.copies = copies;
         this.delays = delays;
@@ -63,7 +64,7 @@ final class GroupFailures {
         owner.ifPresentOrElse(
                 groups::add,
                 () -> {
-                    groups.addAll(offsets.groupsOf(origin));
+                    groups.addAll(progress.readersOf(origin));
                     shared.forEach(it -> ownerOf(it).ifPresent(groups::add));
                 });
         return groups.stream()
@@ -130,11 +131,13 @@ final class GroupFailures {
         boolean isAgain = isRedriven || TopicName.isRetry(copy.topic());
         Optional<LeaseState> lease =
                 pops.lease(group, copy.topic(), copy.queueId(), copy.queueOffset());
+        Reader reader = progress.of(group, copy.topic());
         boolean isDone =
                 lease.map(LeaseState::hasEnded)
                         .orElse(
-                                offsets.committed(group, copy.topic(), copy.queueId())
-                                        > copy.queueOffset());
+                                !reader.isSummed()
+                                        && reader.standing(copy.queueId()).committed()
+                                                > copy.queueOffset());
         if (isDone) {
             return isAgain ? Optional.of(state(Kind.CONSUMED, group, copy)) : Optional.empty();
         }

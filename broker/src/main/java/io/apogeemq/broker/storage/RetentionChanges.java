@@ -11,18 +11,16 @@ import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.read.TimeBoundary;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses a retention that this broker can't keep, and one that would drop unconsumed messages.
+ * Refuses a retention that would drop unconsumed messages.
  *
  * <p>Threads: admin.
  */
@@ -32,12 +30,10 @@ final class RetentionChanges implements TopicCheck {
 
     private final Core core;
     private final MessageReads store;
-    private final BooleanSupplier hasArchive;
 
-    RetentionChanges(Core core, BooleanSupplier hasArchive) {
+    RetentionChanges(Core core) {
         this.core = core;
         this.store = core.host().store();
-        this.hasArchive = hasArchive;
     }
 
     @Override
@@ -45,17 +41,6 @@ final class RetentionChanges implements TopicCheck {
         String topic = wanted.topicName();
         if (isSet(TopicConfig.ATTRIBUTE_RESERVE_TIME, present, wanted)) {
             log.warn("{} topic={}", Retention.RESERVE_TIME_WARNING, topic);
-        }
-        if (!isSet(Retention.ATTRIBUTE, present, wanted)) {
-            return;
-        }
-
-        if (Retention.isLongerThan(wanted, ofBroker()) && !hasArchive.getAsBoolean()) {
-            throw RequestRefused.invalid(
-                    "topic attribute 'retention' is '%s', but this broker keeps its log for %d hours and has no archive: set archiveLocation, or raise fileReservedTime"
-                            .formatted(
-                                    wanted.attributes().get(Retention.ATTRIBUTE),
-                                    ofBroker().toHours()));
         }
     }
 
@@ -127,25 +112,6 @@ final class RetentionChanges implements TopicCheck {
                         .map(it -> it.getValue() + " of group '" + it.getKey() + "'")
                         .collect(Collectors.joining(", "));
         return byGroup.size() > NAMES_SHOWN ? shown + ", and more groups" : shown;
-    }
-
-    /** Names the topics that lose messages early, since fileReservedTime was lowered or the archive taken away. */
-    String unkept(Map<String, Duration> retentions) {
-        List<String> topics =
-                hasArchive.getAsBoolean()
-                        ? List.of()
-                        : retentions.entrySet().stream()
-                                .filter(it -> it.getValue().compareTo(ofBroker()) > 0)
-                                .map(Map.Entry::getKey)
-                                .sorted()
-                                .limit(NAMES_SHOWN)
-                                .toList();
-        return topics.isEmpty()
-                ? ""
-                : "the retention of the topics "
-                        + topics
-                        + " is longer than fileReservedTime, and there is no archive: set"
-                        + " archiveLocation, raise fileReservedTime, or shorten their retention";
     }
 
     private Duration ofBroker() {

@@ -9,5 +9,5 @@ public interface TopicCheck {
     void requirePossible(Optional<TopicConfig> present, TopicConfig wanted);
 
     /** Refuses a change that loses messages. Not asked once the administrator has confirmed it; may wait. */
-    void requireHarmless(TopicConfig present, TopicConfig wanted);
+    default void requireHarmless(TopicConfig present, TopicConfig wanted) {}
 }

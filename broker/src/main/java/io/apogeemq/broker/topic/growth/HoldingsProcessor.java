@@ -6,6 +6,7 @@ import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
@@ -98,7 +99,9 @@ final class HoldingsProcessor {
                 continueAfter = found.get(found.size() - 1).topic();
                 break;
             }
-            TopicWork work = describe(topic, !asked.topic().isEmpty() && !topic.isReadable());
+            // A topic is closed while it moves, but its retries are not.
+            boolean mayMove = !topic.isReadable() || TopicName.isRetry(topic.topicName());
+            TopicWork work = describe(topic, mayMove && !asked.topic().isEmpty());
             found.add(work);
             size += work.ends().size() * (2L + work.groups().size());
         }

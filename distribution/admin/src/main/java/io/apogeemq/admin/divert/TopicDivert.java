@@ -7,6 +7,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.growth.Brokers;
+import io.apogeemq.admin.growth.Effects;
 import io.apogeemq.admin.growth.Plan;
 import io.apogeemq.admin.growth.PlanOptions;
 import io.apogeemq.admin.growth.Report;
@@ -115,7 +116,10 @@ public final class TopicDivert {
             report.say(
                     "This divert was started before, and keeps its backlog and its queues. For a newer backlog, name a new topic.");
         }
-        report.show(plan(order, queues, planned).warningOf(lostPriorities(names)));
+        var effects = new Effects(brokers);
+        Stream<String> warnings =
+                names.stream().flatMap(it -> effects.inCopies(it, topic, targetTopic).stream());
+        report.show(plan(order, queues, planned).warningOf(warnings.distinct().toList()));
         if (options.mode() == PlanOptions.Mode.DRY_RUN) {
             report.endDryRun();
             return;
@@ -173,22 +177,6 @@ public final class TopicDivert {
                                 .formatted(consumers, targetTopic));
             }
         }
-    }
-
-    /** Copies keep their queue in a priority topic, and are spread over any other. */
-    private List<String> lostPriorities(List<String> names) {
-        return names.stream()
-                        .anyMatch(it -> hasPriorities(it, topic) && !hasPriorities(it, targetTopic))
-                ? List.of(
-                        "the copies lose their priority, unless you first create topic '%s' with +message.type=PRIORITY"
-                                .formatted(targetTopic))
-                : List.of();
-    }
-
-    private boolean hasPriorities(String broker, String name) {
-        return brokers.ask(broker, address -> admin.growth().topic(address, name))
-                .filter(it -> it.config().hasPriorities())
-                .isPresent();
     }
 
     private Plan plan(DivertOrder order, int queues, DivertJobs planned) {

@@ -55,7 +55,7 @@ final class Drain implements Operation {
                                 "keys move to other queues, so their order is lost",
                                 "consumed messages are not kept (see topicMove)",
                                 "broadcasting consumers are not waited for"))
-                .warningOf(new Ranks(brokers).without(drained, target));
+                .warningOf(new Effects(brokers).without(drained, target));
     }
 
     @Override

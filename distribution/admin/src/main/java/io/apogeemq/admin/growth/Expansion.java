@@ -88,17 +88,17 @@ final class Expansion implements Operation {
                                         "consumers rebalance; no send is refused",
                                         "keys move to other queues, so their order is lost (see --keepOrder)",
                                         "a backlog stays in its queues (see topicDivert)"))
-                .warningOf(changedRanks());
+                .warningOf(effectsOfItsType());
     }
 
-    private List<String> changedRanks() {
-        var ranks = new Ranks(brokers);
+    private List<String> effectsOfItsType() {
+        var effects = new Effects(brokers);
         List<String> warnings = new ArrayList<>();
         changes.forEach(
                 (broker, change) -> {
                     String model = isNew(broker) ? recorded.plan().brokers().get(0) : broker;
                     warnings.addAll(
-                            ranks.onBroker(
+                            effects.onBroker(
                                     model, topic, broker, OptionalInt.of(change.after().write())));
                 });
         return warnings;

@@ -1,8 +1,10 @@
 package io.apogeemq.admin.growth;
 
+import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.growth.SettingScope;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
@@ -13,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -87,8 +90,17 @@ record Handover(Session session, String target) {
                 claim(brokers.topic(target, topic), work.group());
             }
         }
-        copying.start(
-                new CopyOrder(copying.name(), source, topic, topic, true, work.ranges(), rate));
+        Consumer<List<CopyRange>> start =
+                ranges ->
+                        copying.start(
+                                new CopyOrder(
+                                        copying.name(), source, topic, topic, true, ranges, rate));
+        List<CopyRange> finished = brokers.topic(source, topic).offsetsOf(work.group()).finished();
+        try {
+            start.accept(CopyRange.without(work.ranges(), finished));
+        } catch (CommandFailed e) { // an earlier release takes one range for each queue
+            start.accept(work.ranges());
+        }
         recorded.await(copying::incomplete);
     }
 

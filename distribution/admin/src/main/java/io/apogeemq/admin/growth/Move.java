@@ -111,7 +111,8 @@ final class Move implements Operation {
                                         ? "the messages of each queue stay in order"
                                         : "the topic is on other brokers too, so keys change queues and lose their order",
                                 "messages get new offsets and store times; offsets that clients keep themselves, as in broadcasting, are not translated"))
-                .warningOf(new Ranks(brokers).onBroker(source, topic, target, OptionalInt.empty()));
+                .warningOf(
+                        new Effects(brokers).onBroker(source, topic, target, OptionalInt.empty()));
     }
 
     @Override

@@ -6,11 +6,11 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
-import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 
@@ -81,10 +81,11 @@ public final class TopicMove {
                             .formatted(target, topic));
         }
         TopicConfig config = brokers.topic(source, topic).config();
-        if (LiteAttributes.isLite(config)) {
+        Optional<String> obstacle = config.type().whyImmovable();
+        if (obstacle.isPresent()) {
             throw new CommandFailed(
-                    "topic '%s' has lite topics, whose offsets can't be moved; topicExpand adds a broker, and brokerDrain empties one"
-                            .formatted(topic));
+                    "topic '%s' %s; topicExpand adds a broker, and brokerDrain empties one"
+                            .formatted(topic, obstacle.get()));
         }
         brokers.requireFit(target);
         GrowthPlan plan =

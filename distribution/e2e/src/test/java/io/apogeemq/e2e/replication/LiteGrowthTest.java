@@ -92,6 +92,7 @@ class LiteGrowthTest extends TwoBrokerFixture {
     void anOperatorSkipsAMessageOfALiteTopicForGood() {
         send("a", "x");
         send("a", "x");
+        assertEquals(2, cluster.admin().groups().progress("L", "Chats").behind());
         pop("a", 2);
         String skip = "skipMessage -g L -t Chats --liteTopic x -b a -i 0 -o ";
 

@@ -77,6 +77,29 @@ class ProgressTest extends TwoBrokerFixture {
     }
 
     @Test
+    void aMoveCarriesNoRetryThatIsAcknowledged() {
+        IntStream.range(0, 4).forEach(it -> send(""));
+        var group = new PoppingGroup(cluster.admin(), cluster.master("a"));
+        group.pop(4).forEach(group::expire);
+        List<PoppedMessage> retries = group.pop(4);
+        retries.subList(1, 3).forEach(group::ack);
+
+        cluster.run(MOVE);
+
+        assertEquals(2, messages("b", PoppingGroup.RETRIES));
+    }
+
+    @Test
+    void aDivertCopiesNothingThatIsAcknowledged() {
+        putOffOneInTwenty();
+
+        admin("topicDivert -g P -t Orders --toTopic Backlog --toGroup H -q 1 --force");
+
+        assertEquals(3, messages("a", "Backlog"));
+        assertEquals(60, cluster.offsets("a", "P", "Orders").get(0));
+    }
+
+    @Test
     void aSkipRepeatsNothingThatIsAcknowledged() {
         putOffOneInTwenty();
         send("");
@@ -131,7 +154,7 @@ class ProgressTest extends TwoBrokerFixture {
         Deadline.await(
                 () -> job.get().state().hasEnded() || job.get().problem().contains("light queues"),
                 () -> job.get().toString());
-        assertEquals(1, cluster.admin().growth().topic(b, "Copies").orElseThrow().messages());
+        assertEquals(1, messages("b", "Copies"));
         admin(setLimit + 2);
         Deadline.await(() -> job.get().copied() == 2, () -> job.get().toString());
     }
@@ -202,5 +225,13 @@ class ProgressTest extends TwoBrokerFixture {
                 CommandLineRun.in(
                         Map.of("NAMESRV_ADDR", cluster.nameServers()), command.split(" "));
         assertEquals(0, run.exitCode(), run::toString);
+    }
+
+    private long messages(String broker, String topic) {
+        return cluster.admin()
+                .growth()
+                .topic(cluster.master(broker), topic)
+                .orElseThrow()
+                .messages();
     }
 }
