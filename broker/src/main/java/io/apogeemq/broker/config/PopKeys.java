@@ -39,7 +39,7 @@ public final class PopKeys {
                     .range(1, 1_000_000)
                     .reloadable()
                     .means(
-                            "messages that a group may have popped and not acknowledged; at the limit its pops wait")
+                            "messages that a group may have popped and neither acknowledged nor put off; at the limit its pops wait")
                     .build();
 
     public static final ConfigKey MAX_POP_LEASES =

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -93,6 +94,14 @@ final class KeyLines implements Lines {
     public State returned(long offset) {
         Place place = byOffset.get(offset);
         return place != null && place.before != null ? State.WAITING : State.READY;
+    }
+
+    @Override
+    public OptionalLong keyIfAlone(long offset) {
+        Place place = byOffset.get(offset);
+        return place != null && place.line.length == 1 && serves(Order.KEY)
+                ? OptionalLong.of(place.line.key)
+                : OptionalLong.empty();
     }
 
     @Override

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does for leases what takes time: ends those that are over, records them once a second, and records those of
+ * Does for leases what takes time: ends those that are over, shelves those that wait, records them once a second, and records those of
  * orderly pops before they are answered.
  *
  * <p>Threads: owns {@code pop}, which begins with the first pop and may wait for the disk.
@@ -48,6 +48,7 @@ final class LeaseKeeper implements AutoCloseable {
     private final MessageStore store;
     private final Clock clock;
     private final PopTopics popped;
+    private final PopGate gate;
     private final LeaseTable table;
     private final ChannelLeases channels;
     private final Redelivery redelivery;
@@ -68,6 +69,7 @@ final class LeaseKeeper implements AutoCloseable {
     LeaseKeeper(
             FeatureHost host,
             PopTopics popped,
+            PopGate gate,
             LeaseTable table,
             ChannelLeases channels,
             Redelivery redelivery,
@@ -76,6 +78,7 @@ final class LeaseKeeper implements AutoCloseable {
         this.store = host.store();
         this.clock = host.clock();
         this.popped = popped;
+        this.gate = gate;
         this.table = table;
         this.channels = channels;
         this.redelivery = redelivery;
@@ -133,6 +136,7 @@ final class LeaseKeeper implements AutoCloseable {
             if (now - expiryDueNanos >= 0) {
                 expiryDueNanos = now + EXPIRY_NANOS;
                 expire();
+                shelve();
             }
             if (now - recordDueNanos >= 0) {
                 recordDueNanos = now + RECORD_NANOS;
@@ -149,7 +153,7 @@ final class LeaseKeeper implements AutoCloseable {
                         e);
             }
         }
-        long due = popped.leases() > 0 ? expiryDueNanos : recordDueNanos;
+        long due = popped.allLeases() > 0 ? expiryDueNanos : recordDueNanos;
         return Math.max(0, due - clock.nanoTime());
     }
 
@@ -212,11 +216,28 @@ final class LeaseKeeper implements AutoCloseable {
                 if (isPulled) {
                     collectRetries(queue.owner());
                 }
+            } else if (before == null
+                    && ending.size() < BATCH
+                    && popped.shelver().fetchDue(queue, gate.room(queue.owner()) > 0)) {
+                expiryDueNanos = clock.nanoTime();
             }
             recordAsked();
         }
         if (!copiedFrom.isEmpty() && expiryDueNanos - clock.nanoTime() > 0) {
             table.record(copiedFrom); // or a crash would make second copies
+        }
+    }
+
+    private void shelve() {
+        List<PopQueue> queues = popped.watched();
+        long putOff = queues.stream().mapToLong(PopQueue::putOffInHeap).sum();
+        for (PopQueue queue : queues) {
+            if (queue.putOffInHeap() >= Shelf.MIN_LEASES
+                    && gate.isTimeToShelve(queue.owner(), putOff)) {
+                popped.shelver().shelve(queue);
+            }
+            popped.shelver().write(queue);
+            recordAsked();
         }
     }
 

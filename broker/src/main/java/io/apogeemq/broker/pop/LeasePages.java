@@ -36,6 +36,10 @@ final class LeasePages {
         changed.add(offset / OFFSETS);
     }
 
+    void notePage(long number) {
+        changed.add(number);
+    }
+
     void noteAll(Leases leases) {
         for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
             note(leases.offset(index));
@@ -51,7 +55,9 @@ final class LeasePages {
     void noteUnrecorded(SortedMap<Long, byte[]> pages) {
         pages.forEach(
                 (page, bytes) -> {
-                    if (bytes.length > 0 || changed.size() < MAX_UNRECORDED) {
+                    if (bytes.length > 0
+                            || page >= Shelf.FIRST_PAGE
+                            || changed.size() < MAX_UNRECORDED) {
                         changed.add(page);
                     }
                 });
@@ -62,9 +68,10 @@ final class LeasePages {
      *
      * @param isByKey false if the queue no longer has pages
      */
-    SortedMap<Long, byte[]> take(Leases leases, boolean isByKey) {
+    SortedMap<Long, byte[]> take(Leases leases, Shelf shelf, boolean isByKey) {
         SortedMap<Long, byte[]> pages = new TreeMap<>();
-        for (long page : changed) {
+        changed.tailSet(Shelf.FIRST_PAGE).forEach(page -> pages.put(page, shelf.row(page)));
+        for (long page : changed.headSet(Shelf.FIRST_PAGE)) {
             var out = new Varints.Writer();
             boolean isUsed = isByKey && leases.write(out, page * OFFSETS, (page + 1) * OFFSETS) > 0;
             pages.put(page, isUsed ? out.toBytes() : REMOVED);

@@ -11,7 +11,11 @@ import java.util.SortedMap;
  * bytes, in {@link Varints}; none if the committed offset tells all
  *   usually         1, committed and next offset, attempt id, {@link Leases}
  *   ordered by key  2, committed and next offset, first offset and number of the leases in its pages
+ * with a {@link Shelf}, that ends at the first shelved message. If there are pages of either kind, there follow
+ *   the true next offset, the {@link Leases#checksum} of all leases, and in format 1 the other {@link Leases}
  * </pre>
+ *
+ * <p>A release without a shelf ignores what follows. So it repeats all from that message on, and skips nothing.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record LeaseRow(OffsetRow.Cell committed, byte[] bytes, SortedMap<Long, byte[]> pages) {
@@ -21,37 +25,72 @@ record LeaseRow(OffsetRow.Cell committed, byte[] bytes, SortedMap<Long, byte[]> 
     /** What the bytes hold besides the leases. */
     record Head(long committed, long next, boolean isByKey) {}
 
-    static byte[] encode(long committed, long next, Leases leases, boolean isByKey) {
-        var out = new Varints.Writer();
-        if (leases.size() > 0 && isByKey) {
-            out.put(FORMAT_WITH_PAGES).put(committed).put(next);
-            out.put(leases.offset(leases.first())).put(leases.size());
-        } else if (leases.size() > 0) {
-            out.put(FORMAT).put(committed).put(next).put(leases.grant(leases.first()).attemptId());
-            leases.write(out);
+    static byte[] encode(long committed, long next, Leases leases, Shelf shelf, boolean isByKey) {
+        if (leases.size() + shelf.size() == 0) {
+            return new byte[0];
+        }
+        long end = Math.min(next, shelf.first());
+        int first = leases.first();
+        var out =
+                new Varints.Writer()
+                        .put(isByKey ? FORMAT_WITH_PAGES : FORMAT)
+                        .put(committed)
+                        .put(end);
+        if (isByKey) {
+            out.put(first == Leases.NONE ? next : leases.offset(first));
+            out.put(shelf.size() == 0 ? leases.size() : leases.countBetween(0, end));
+        } else {
+            out.put(first == Leases.NONE ? "" : leases.grant(first).attemptId());
+            leases.write(out, 0, end);
+        }
+        if (isByKey || shelf.size() > 0) {
+            out.put(next).put(leases.checksum() + shelf.checksum());
+            if (!isByKey) {
+                leases.write(out, end, next);
+            }
         }
         return out.toBytes();
     }
 
     /** Adds the recorded leases. Empty if the row is damaged; some may then have been added. */
-    static Optional<Head> decode(byte[] bytes, SortedMap<Long, byte[]> pages, Leases leases) {
+    static Optional<Head> decode(
+            byte[] bytes, SortedMap<Long, byte[]> pages, Leases leases, Shelf shelf) {
         var in = new Varints.Reader(bytes);
         try {
             long format = in.next();
             long committed = in.next();
             long next = in.next();
-            boolean isWhole = format == FORMAT;
+            long first = 0;
+            long count;
+            String attemptId = "";
             if (format == FORMAT) {
-                leases.read(in, in.nextText());
+                attemptId = in.nextText();
+                leases.read(in, attemptId);
+                count = leases.size();
             } else if (format == FORMAT_WITH_PAGES) {
                 pages.values().forEach(page -> leases.read(new Varints.Reader(page), ""));
-                removeOutside(leases, in.next(), next);
-                isWhole = leases.size() == in.next(); // a missing page would skip its messages
+                first = in.next();
+                count = in.next();
+            } else {
+                return Optional.empty();
             }
-            return isWhole
-                            && committed >= 0
-                            && committed <= next
-                            && leases.firstFrom(next) == Leases.NONE
+            boolean hasChecksum = in.hasNext();
+            long checksum = 0;
+            if (hasChecksum) {
+                next = in.next();
+                checksum = in.next();
+                shelf.restore(pages.tailMap(Shelf.FIRST_PAGE));
+                if (format == FORMAT) {
+                    leases.read(in, attemptId);
+                }
+            }
+            removeOutside(leases, first, next);
+            // A missing or outdated page would skip messages.
+            boolean isWhole =
+                    hasChecksum
+                            ? leases.checksum() + shelf.checksum() == checksum
+                            : leases.size() == count;
+            return isWhole && committed >= 0 && committed <= next
                     ? Optional.of(new Head(committed, next, format == FORMAT_WITH_PAGES))
                     : Optional.empty();
         } catch (RuntimeException e) { // whatever the damage, the answer is the same

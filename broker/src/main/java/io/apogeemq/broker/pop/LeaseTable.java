@@ -10,7 +10,7 @@ import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.JsonValue;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
-import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.MessageStore;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The recorded leases, in the journal and in {@code config/popLeases.json}. A row has the key
  * {@code topic@group@mark@queueId} and the bytes of a {@link PopQueue}, in the file as Base64. A queue without leases
- * has no row. One that is ordered by key also has {@link LeasePages}, whose keys end with {@code #page}. Only a master looks into rows, when its term begins.
+ * has no row. One that is ordered by key or has a {@link Shelf} also has {@link LeasePages}, whose keys end with {@code #page}. Only a master looks into rows, when its term begins.
  *
  * <p>Threads: guarded by the lock of the journal.
  */
@@ -42,15 +42,20 @@ final class LeaseTable implements StateTable {
 
     private final StateJournal journal;
     private final OffsetTable offsets;
+    private final MessageStore store;
     private final Map<String, byte[]> rows = new TreeMap<>();
 
-    LeaseTable(StateJournal journal, OffsetTable offsets) {
+    /** The changed pages of shelves whose record is not flushed yet, each with the end of that record. */
+    private final SortedMap<String, Long> unflushed = new TreeMap<>();
+
+    LeaseTable(StateJournal journal, OffsetTable offsets, MessageStore store) {
+        this.store = store;
         this.journal = journal;
         this.offsets = offsets;
     }
 
     /** Builds the queues of a master from the rows. */
-    void restoreInto(PopTopics popped, MessageReads store) {
+    void restoreInto(PopTopics popped) {
         Map<String, byte[]> queues = new TreeMap<>();
         Map<String, SortedMap<Long, byte[]>> pages = new TreeMap<>();
         for (var row : journal.read(() -> new TreeMap<>(rows)).entrySet()) {
@@ -99,7 +104,7 @@ final class LeaseTable implements StateTable {
                         .queue(TopicMark.of(Long.parseLong(parts[2])), Integer.parseInt(parts[3])));
     }
 
-    private static String key(PopQueue queue) {
+    static String key(PopQueue queue) {
         return queue.owner().topic()
                 + '@'
                 + queue.owner().group()
@@ -137,6 +142,8 @@ final class LeaseTable implements StateTable {
     }
 
     private boolean write(Collection<PopQueue> queues, boolean mayAppend) {
+        long flushed = store.offsets().flushed();
+        unflushed.values().removeIf(end -> end <= flushed);
         List<StateEntry> entries = new ArrayList<>();
         List<OffsetRow> committed = new ArrayList<>();
         Map<PopQueue, LeaseRow> changed = new LinkedHashMap<>();
@@ -158,12 +165,7 @@ final class LeaseTable implements StateTable {
                                 queue.owner().group(),
                                 List.of(row.get().committed())));
             }
-            row.get()
-                    .pages()
-                    .forEach(
-                            (page, bytes) ->
-                                    entries.add(
-                                            new StateEntry(NAME, entry.key() + '#' + page, bytes)));
+            entries.addAll(pageEntries(entry.key(), row.get()));
             entries.add(entry);
             changed.put(queue, row.get());
         }
@@ -175,7 +177,25 @@ final class LeaseTable implements StateTable {
         if (mayAppend && !isRecorded) {
             changed.forEach(PopQueue::keepChange);
         }
+        long end = store.offsets().max();
+        unflushed.replaceAll((key, known) -> Math.min(known, end));
         return isRecorded;
+    }
+
+    /** A power cut may lose a record and keep the next one. So that repeats the shelf's changes until they are flushed. */
+    private List<StateEntry> pageEntries(String queueKey, LeaseRow row) {
+        String prefix = queueKey + '#';
+        Map<String, byte[]> pages = new TreeMap<>();
+        for (String key : unflushed.subMap(prefix, prefix + Character.MAX_VALUE).keySet()) {
+            pages.put(key, rows.getOrDefault(key, new byte[0]));
+        }
+        row.pages().forEach((page, bytes) -> pages.put(prefix + page, bytes));
+        for (long page : row.pages().tailMap(Shelf.FIRST_PAGE).keySet()) {
+            unflushed.put(prefix + page, Long.MAX_VALUE);
+        }
+        return pages.entrySet().stream()
+                .map(it -> new StateEntry(NAME, it.getKey(), it.getValue()))
+                .toList();
     }
 
     // ---- the journal's side

@@ -2,7 +2,9 @@ package io.apogeemq.broker.pop;
 
 import io.apogeemq.remoting.transport.Connection;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
  * The popped and unacknowledged messages of one queue, sorted by offset, in flat arrays: a pop and an ack allocate
@@ -36,6 +38,10 @@ final class Leases {
         ENDING,
         /** Behind an open message of its key: see {@link KeyLines}. Recorded as {@link #READY}, like the one before. */
         WAITING;
+
+        boolean isPutOff() {
+            return this == PUT_OFF || this == GIVEN_BACK;
+        }
 
         State recorded() {
             return this == ENDING || this == WAITING ? READY : this;
@@ -95,6 +101,7 @@ final class Leases {
     private int head;
     private int tail;
     private int size;
+    private long checksum;
     private LeasePages pages; // null unless they are recorded in pages
 
     /** Reports all later changes; null ends that. */
@@ -122,12 +129,27 @@ final class Leases {
         return size;
     }
 
+    /** The sum of {@link #checksumOf} over all leases. It tells whether recorded pages belong together. */
+    long checksum() {
+        return checksum;
+    }
+
+    /** Part of the format. */
+    static long checksumOf(long offset) {
+        long spread = (offset + 1) * 0x9E3779B97F4A7C15L;
+        return (spread ^ (spread >>> 29)) * spread;
+    }
+
     long bytes() {
         return (long) states.length * PLACE_BYTES;
     }
 
     int count(State state) {
         return counts[state.ordinal()];
+    }
+
+    int putOff() {
+        return count(State.PUT_OFF) + count(State.GIVEN_BACK);
     }
 
     /** Whether no consumer has a message. */
@@ -137,15 +159,45 @@ final class Leases {
 
     /** Adds a lease behind all others, as {@link State#OUT}, and returns its index. */
     int add(long offset, Grant grant) {
-        if (tail == states.length) {
-            closeGaps();
+        while (tail > head && states[tail - 1] == null) {
+            tail--; // after a rewind these gaps have later offsets
         }
-        int index = tail++;
+        if (tail == states.length) {
+            closeGaps(0);
+        }
+        return set(tail++, offset, grant);
+    }
+
+    /** Adds leases between the others. They come in the order of their offsets. */
+    void insert(List<Shelved> more) {
+        if (tail + more.size() > states.length) {
+            closeGaps(more.size());
+        }
+        int[] places = more.stream().mapToInt(it -> search(it.offset())).toArray();
+        int end = tail;
+        tail += more.size();
+        for (int i = more.size() - 1; i >= 0; i--) {
+            int from = places[i];
+            int to = from + i + 1;
+            System.arraycopy(
+                    numbers, from * NUMBERS, numbers, to * NUMBERS, (end - from) * NUMBERS);
+            System.arraycopy(grants, from, grants, to, end - from);
+            System.arraycopy(states, from, states, to, end - from);
+            Shelved lease = more.get(i);
+            int index = set(to - 1, lease.offset(), lease.grant());
+            change(index, lease.state(), lease.changedAt(), lease.deadline());
+            setAttempts(index, lease.attempts());
+            end = from;
+        }
+    }
+
+    private int set(int index, long offset, Grant grant) {
         numbers[index * NUMBERS + OFFSET] = offset;
         numbers[index * NUMBERS + ATTEMPTS] = 0;
         states[index] = State.OUT;
         counts[State.OUT.ordinal()]++;
         size++;
+        checksum += checksumOf(offset);
         grant(index, grant);
         return index;
     }
@@ -174,6 +226,7 @@ final class Leases {
     }
 
     void remove(int index) {
+        checksum -= checksumOf(offset(index));
         changed(index);
         counts[states[index].ordinal()]--;
         states[index] = null;
@@ -187,12 +240,14 @@ final class Leases {
         }
     }
 
-    /** Frees the memory of a queue without leases. */
+    /** Frees the memory of leases that have left. */
     void shrink() {
         if (size == 0) {
             numbers = new long[0];
             grants = new Grant[0];
             states = new State[0];
+        } else {
+            closeGaps(0);
         }
     }
 
@@ -209,6 +264,10 @@ final class Leases {
     /** The first lease at or behind an offset, or {@link #NONE}. */
     int firstFrom(long offset) {
         return after(search(offset) - 1);
+    }
+
+    IntStream indexesFrom(long offset) {
+        return IntStream.iterate(firstFrom(offset), it -> it != NONE, this::after);
     }
 
     /** The lease behind an index, or {@link #NONE}. */
@@ -306,10 +365,11 @@ final class Leases {
     }
 
     /** Afterwards at least a third is free, so each lease is moved a constant number of times on average. */
-    private void closeGaps() {
-        int capacity = Math.max(minCapacity, size * 2);
+    private void closeGaps(int more) {
+        int needed = size + more;
+        int capacity = Math.max(minCapacity, needed * 2);
         boolean fits =
-                states.length >= Math.max(minCapacity, size + size / 2)
+                states.length >= Math.max(minCapacity, needed + needed / 2)
                         && states.length <= capacity * 4;
         long[] newNumbers = fits ? numbers : new long[capacity * NUMBERS];
         Grant[] newGrants = fits ? grants : new Grant[capacity];
@@ -330,19 +390,23 @@ final class Leases {
         tail = to;
     }
 
-    /** What is known of consumers is left out: their connections end with this broker. */
-    void write(Varints.Writer out) {
-        write(out, 0, Long.MAX_VALUE);
+    int countBetween(long from, long to) {
+        int count = 0;
+        int end = search(to);
+        for (int index = search(from); index < end; index++) {
+            count += states[index] == null ? 0 : 1;
+        }
+        return count;
     }
 
-    /** Writes those from one offset to below another, and returns their number. */
+    /**
+     * Writes those from one offset to below another, and returns their number. What is known of consumers is left out:
+     * their connections end with this broker.
+     */
     int write(Varints.Writer out, long from, long to) {
         int begin = search(from);
         int end = search(to);
-        int count = 0;
-        for (int index = begin; index < end; index++) {
-            count += states[index] == null ? 0 : 1;
-        }
+        int count = countBetween(from, to);
         out.put(count);
         long offset = 0;
         long popTime = 0;

@@ -3,6 +3,7 @@ package io.apogeemq.broker.pop;
 import io.apogeemq.broker.pop.Leases.Grant;
 import io.apogeemq.broker.pop.Leases.State;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** Which leases of a queue wait for which. The defaults say that none does; {@link KeyLines} says otherwise. */
 interface Lines {
@@ -28,8 +29,13 @@ interface Lines {
         return -1;
     }
 
-    /** Puts the {@link #firstWithoutKey} at the end of its line. */
+    /** Puts the {@link #firstWithoutKey}, or a lease before it, at the end of its line. */
     default void join(int index, long key) {}
+
+    /** The key of a lease; empty if that is not known, or others are in its line. */
+    default OptionalLong keyIfAlone(long offset) {
+        return OptionalLong.of(0);
+    }
 
     default void popped(long offset, long popTime) {}
 

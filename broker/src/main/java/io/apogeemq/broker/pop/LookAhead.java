@@ -122,6 +122,8 @@ final class LookAhead {
             added += offsets.length;
             return true;
         }
-        return queue.next(false) != from; // another pop was faster
+        // Another pop was faster, or a key is on the shelf.
+        return queue.next(false) != from
+                || (queue.mayHaveShelved(keys) && round.fetchKeys(queue, keys));
     }
 }

@@ -126,7 +126,11 @@ public final class PopFeature {
         ConsumerOffsets offsets = core.offsets().committed();
         table =
                 LEASES.in(
-                        host, () -> journal.open(new LeaseTable(journal, core.offsets().table())));
+                        host,
+                        () ->
+                                journal.open(
+                                        new LeaseTable(
+                                                journal, core.offsets().table(), host.store())));
         retries = new PopRetryTopics(topics, core.groups().configs(), offsets);
 
         modes = core.groups().modes();
@@ -137,6 +141,7 @@ public final class PopFeature {
                         offsets,
                         pulls.longPolls(),
                         retries,
+                        new Shelver(journal, host.store(), host.clock()),
                         (group, topic) ->
                                 modes.is(group, topic, RequestMode.Mode.PULL)
                                         && pullsRetries(group));
@@ -202,17 +207,19 @@ public final class PopFeature {
         GroupConfigs groups = core.groups().configs();
         var redelivery = new Redelivery(core, delays.deliveries().copier());
         var channels = new ChannelLeases(lite, popped, host.store());
+        var gate = new PopGate(host, pulls.checks(), core.groups(), flow.reads(), popped);
         var keeper =
                 new LeaseKeeper(
                         host,
                         popped,
+                        gate,
                         table,
                         channels,
                         redelivery,
                         it ->
                                 groups.findOrNull(it.group()) != null
                                         && topics.find(it.topic()).isPresent());
-        table.restoreInto(popped, host.store());
+        table.restoreInto(popped);
         popped.all().forEach(it -> it.chargeRestored(host.machine().budget().own()));
         modes.all().all().stream() // their retry topics may have messages left
                 .filter(it -> it.mode() == RequestMode.Mode.PULL)
@@ -222,7 +229,6 @@ public final class PopFeature {
         host.onStop("memory of leases", () -> popped.all().forEach(PopTopic::stopCharging));
         host.onStop("leases", keeper);
 
-        var gate = new PopGate(host, pulls.checks(), core.groups(), flow.reads(), popped);
         core.groups()
                 .onConsumerLeft(
                         (group, holder) -> {
@@ -244,7 +250,7 @@ public final class PopFeature {
         return serving.map(
                         it ->
                                 new Counts(
-                                        popped.leases(),
+                                        popped.allLeases(),
                                         it.redelivery.expired(),
                                         it.gate.timesAtLimit()))
                 .orElse(new Counts(0, 0, 0));
@@ -289,7 +295,9 @@ public final class PopFeature {
 
     /** Empty unless the group has popped that message from this master. */
     public Optional<LeaseState> lease(String group, String storedTopic, int queueId, long offset) {
-        return queue(group, storedTopic, queueId).flatMap(it -> it.lease(offset));
+        return queue(group, storedTopic, queueId)
+                .filter(it -> popped.shelver().fetch(it, offset, true))
+                .flatMap(it -> it.lease(offset));
     }
 
     /** Of a group that is ordered by key: the popped messages of a queue that others have waited for longest. */

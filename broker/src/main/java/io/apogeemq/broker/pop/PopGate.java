@@ -237,6 +237,11 @@ final class PopGate {
                 0, Math.min(now.perGroup - topic.leasesOfGroup(), now.total - popped.leases()));
     }
 
+    /** A few leases that are put off stay in the heap. They cost no reads there, and every release can take them over. */
+    boolean isTimeToShelve(PopTopic topic, long putOffOfAll) {
+        return putOffOfAll > limits.perGroup / 10 || !topic.payer().couldDouble(Holding.LEASES);
+    }
+
     /** Call when a pop finds no {@link #room}. */
     Hold atLimit(PopTopic topic) {
         atLimit.increment();

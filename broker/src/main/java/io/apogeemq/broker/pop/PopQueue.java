@@ -15,10 +15,14 @@ import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.read.EntryFilter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /**
  * One group's place in one queue: the next offset to pop, and the leases below it.
@@ -33,6 +37,7 @@ import java.util.SortedMap;
  * OUT, PUT_OFF ──time over──▶ ENDING ──▶ copied to a retry topic or the dead letters
  *                                    └─▶ READY, if orderly or no copy can be made
  * GIVEN_BACK ──time over──▶ READY ──pop──▶ OUT
+ * PUT_OFF, GIVEN_BACK ◀──▶ the {@link Shelf}
  * WAITING ──the lease before it in its key ends──▶ READY
  * </pre>
  *
@@ -49,6 +54,9 @@ final class PopQueue {
     private static final int CHARGE_STEP_BYTES = 4096;
     private static final int[] ALL_NEW = {};
 
+    /** A move makes no more leases in the heap. It is more than a usual look-ahead. */
+    private static final int MAX_READY = 8192;
+
     /** What a receipt was good for. */
     enum Validity {
         /** It held the message. */
@@ -56,7 +64,9 @@ final class PopQueue {
         /** The message was popped, and has no lease any more. */
         DONE,
         /** The message is somebody else's, or nobody's. */
-        STALE
+        STALE,
+        /** Nobody can tell until the {@link Shelver} has fetched the lease. */
+        SHELVED
     }
 
     /** Where pops and the {@link LeaseKeeper} find a queue. */
@@ -79,12 +89,14 @@ final class PopQueue {
     private final Leases leases;
     private final OrderlyAttempts orderly = new OrderlyAttempts();
     private final LeasePages pages = new LeasePages();
+    private final Shelf shelf = new Shelf(pages);
     private volatile Lines lines = Lines.NONE; // read without the lock by isByKey
     private long next = ConsumerOffsets.NO_OFFSET;
     private long committed = ConsumerOffsets.NO_OFFSET; // as this queue has last seen or set it
     private Charge charge = Charge.NONE; // null: stopped
     private int resets;
     private int counted; // leases that the limits know of
+    private int countedAside; // the others
     private long firstDeadline = Long.MAX_VALUE; // none is earlier
     private boolean isChanged;
     private boolean isWatched;
@@ -122,7 +134,7 @@ final class PopQueue {
     }
 
     synchronized int leaseCount() {
-        return leases.size();
+        return leases.size() + shelf.size();
     }
 
     PopTopic owner() {
@@ -147,7 +159,7 @@ final class PopQueue {
     /** Where new messages begin: an offset, {@link ConsumerOffsets#NO_OFFSET} or {@link #BLOCKED}. */
     synchronized long next(boolean isOrderly) {
         follow();
-        return isClosed || (isOrderly && leases.size() > 0) ? BLOCKED : next;
+        return isClosed || (isOrderly && leaseCount() > 0) ? BLOCKED : next;
     }
 
     /** Notes that a pop lacks the next message, and returns for how many milliseconds pops have done so. */
@@ -280,7 +292,7 @@ final class PopQueue {
         boolean mayRead =
                 switch (ask.order()) {
                     case NONE -> true;
-                    case QUEUE -> leases.size() == 0;
+                    case QUEUE -> leaseCount() == 0;
                     case KEY -> waiting < ask.lookAhead();
                 };
         return (mayRead && (next == ConsumerOffsets.NO_OFFSET ? begin : next) < end)
@@ -305,6 +317,7 @@ final class PopQueue {
             if (hasOrderlyLeases()) {
                 rewind();
             }
+            rewindToShelf(); // its keys are not known
             beginLines();
         }
         return true;
@@ -350,10 +363,13 @@ final class PopQueue {
      * Puts messages that were read from {@link #next} on into their lines, as far as the look-ahead has room.
      *
      * @param end where the next read begins
-     * @return false if another pop was faster
+     * @return false if another pop was faster, or a key has to be fetched from the shelf
      */
     synchronized boolean lineUp(long from, long[] found, long[] keys, long end, int lookAhead) {
-        if (next(false) != from || !lines.serves(Order.KEY) || !followsReset(from)) {
+        if (next(false) != from
+                || !lines.serves(Order.KEY)
+                || mayHaveShelved(keys)
+                || !followsReset(from)) {
             return false;
         }
         int taken = 0;
@@ -391,7 +407,7 @@ final class PopQueue {
     }
 
     private void notePages() {
-        if (leases.size() > 0) {
+        if (leaseCount() > 0) {
             pages.noteAll(leases);
             noteChange();
         }
@@ -404,7 +420,120 @@ final class PopQueue {
         settle();
     }
 
+    // ---- the shelf
+
+    synchronized int putOffInHeap() {
+        return leases.putOff();
+    }
+
+    synchronized int inHeap(State state) {
+        return leases.count(state);
+    }
+
+    synchronized List<ShelfPage> shelfPages(Predicate<ShelfPage> isWanted) {
+        return shelf.pages(isWanted);
+    }
+
+    synchronized boolean mayHaveShelved(long[] keys) {
+        return !shelf.pages(it -> it.mayHaveAny(keys)).isEmpty();
+    }
+
+    /** The leases that are put off beyond a time, and that no other message waits for. */
+    synchronized List<Shelved> shelvable(long dueAfter) {
+        follow();
+        return alone(it -> leases.state(it).isPutOff() && leases.deadline(it) > dueAfter);
+    }
+
+    private List<Shelved> alone(IntPredicate isWanted) {
+        List<Shelved> found = new ArrayList<>();
+        for (int index : leases.indexesFrom(committed).filter(isWanted).toArray()) {
+            OptionalLong key = lines.keyIfAlone(leases.offset(index));
+            if (key.isPresent() && !leases.grant(index).isOrderly()) {
+                found.add(Shelved.of(leases, index, key.getAsLong()));
+            }
+        }
+        return found;
+    }
+
+    synchronized void shelve(long dueAfter) {
+        shelve(shelvable(dueAfter));
+    }
+
+    private void shelve(List<Shelved> leaving) {
+        shelf.add(leaving, isByKey());
+        leaving.forEach(it -> remove(leases.find(it.offset())));
+        leases.shrink();
+        noteChange();
+    }
+
+    synchronized void changePage(ShelfPage page, Consumer<ShelfPage> change) {
+        shelf.change(page, change);
+        noteChange();
+    }
+
+    /** Brings leases of a page back into the heap; false if this is not its content. */
+    synchronized boolean unshelve(
+            ShelfPage page, List<Shelved> content, Predicate<Shelved> isWanted) {
+        List<Shelved> all = page.ownOf(content);
+        if (all.size() != page.count()) {
+            return false;
+        }
+        List<Shelved> taken = shelf.take(page, all, isWanted, isByKey());
+        long withoutKey = lines.firstWithoutKey();
+        leases.insert(taken);
+        for (Shelved lease : taken) {
+            firstDeadline = Math.min(firstDeadline, lease.deadline());
+            if (withoutKey < 0 || lease.offset() < withoutKey) {
+                lines.join(leases.find(lease.offset()), lease.key());
+            }
+        }
+        noteChange();
+        if (page.isReady()) {
+            offer();
+        }
+        return true;
+    }
+
+    /** The same for a page whose content is lost. Without its keys, only reading the queue again keeps their order. */
+    synchronized void unshelveLost(ShelfPage page, Predicate<Shelved> isWanted, long now) {
+        if (isByKey() && page.count() > 0) {
+            rewindToShelf();
+            offer();
+        } else {
+            unshelve(
+                    page,
+                    Arrays.stream(page.offsets())
+                            .mapToObj(it -> Shelved.guessed(it, page.due(), now))
+                            .toList(),
+                    isWanted);
+        }
+    }
+
+    /** The messages below an offset are no longer stored. */
+    synchronized void forgetShelvedBelow(long offset) {
+        follow();
+        if (offset > shelf.first()) {
+            shelf.remove(0, offset);
+            settle();
+        }
+    }
+
+    /** Has all from the first shelved message on come again. */
+    private void rewindToShelf() {
+        if (shelf.size() > 0) {
+            next = shelf.first();
+            endLeases(next, Long.MAX_VALUE);
+            settle();
+        }
+    }
+
     // ---- receipts
+
+    /** Whether a receipt holds its message, or only the shelf can tell. */
+    synchronized boolean mayHold(long offset, long popTime) {
+        Validity validity = validity(leases.find(offset), offset, popTime);
+        return validity == Validity.VALID || validity == Validity.SHELVED;
+    }
 
     /** Hot. */
     synchronized Validity acknowledge(long offset, long popTime) {
@@ -471,7 +600,9 @@ final class PopQueue {
 
     private Validity validity(int index, long offset, long popTime) {
         if (index == Leases.NONE) {
-            return offset < next ? Validity.DONE : Validity.STALE;
+            return shelf.has(offset)
+                    ? Validity.SHELVED
+                    : offset < next ? Validity.DONE : Validity.STALE;
         }
         State state = leases.state(index);
         return leases.hasReceipt(index, popTime) && state != State.ENDING && state != State.WAITING
@@ -497,7 +628,9 @@ final class PopQueue {
         int ready = leases.count(State.READY);
         var expiry = new Expiry(leases, lines, orderly, now, isPulled);
         firstDeadline = expiry.run(max);
-        isChanged |= expiry.hasChanged();
+        if (expiry.hasChanged()) {
+            noteChange();
+        }
         if (leases.count(State.READY) > ready) {
             offer();
         }
@@ -536,6 +669,8 @@ final class PopQueue {
      */
     synchronized void handOver() {
         follow();
+        rewindToShelf(); // below the committed offset, a release without a shelf would lose it
+
         if (isByKey() || hasOrderlyLeases()) {
             rewind();
         } else if (leases.firstFrom(committed) != Leases.NONE) {
@@ -591,9 +726,9 @@ final class PopQueue {
     }
 
     private long bytes() {
-        long ofKeys = lines.bytes(next);
+        long others = lines.bytes(next) + shelf.bytes();
         return leases.bytes()
-                + (ofKeys + CHARGE_STEP_BYTES - 1) / CHARGE_STEP_BYTES * CHARGE_STEP_BYTES;
+                + (others + CHARGE_STEP_BYTES - 1) / CHARGE_STEP_BYTES * CHARGE_STEP_BYTES;
     }
 
     /** The arrays of the leases seldom change their size. */
@@ -612,7 +747,7 @@ final class PopQueue {
         if (now == committed && resetsNow == resets) {
             return;
         }
-        int before = leases.size();
+        int before = leaseCount();
         if (now < committed || resetsNow != resets) {
             endLeases(0, Long.MAX_VALUE);
             next = now;
@@ -622,12 +757,13 @@ final class PopQueue {
         }
         committed = now;
         resets = resetsNow;
-        if (leases.size() != before) {
+        if (leaseCount() != before) {
             noteChange();
         }
     }
 
     private void endLeases(long from, long to) {
+        shelf.remove(from, to);
         for (int index = leases.firstFrom(from);
                 index != Leases.NONE && leases.offset(index) < to;
                 index = leases.after(index)) {
@@ -644,7 +780,7 @@ final class PopQueue {
     /** Call after each change: commits up to the first lease. */
     private void settle() {
         int first = leases.firstFrom(committed);
-        commit(first == Leases.NONE ? next : leases.offset(first));
+        commit(Math.min(shelf.first(), first == Leases.NONE ? next : leases.offset(first)));
         noteChange();
     }
 
@@ -659,9 +795,12 @@ final class PopQueue {
     private void noteChange() {
         isChanged = true;
         chargeForLeases();
-        if (leases.size() != counted) {
-            owner.countLeases(leases.size() - counted);
-            counted = leases.size();
+        int limited = leases.size() - leases.putOff();
+        int aside = leases.putOff() + shelf.size();
+        if (limited != counted || aside != countedAside) {
+            owner.countLeases(limited - counted, aside - countedAside);
+            counted = limited;
+            countedAside = aside;
         }
         if (!isWatched) {
             isWatched = true;
@@ -684,8 +823,8 @@ final class PopQueue {
         return Optional.of(
                 new LeaseRow(
                         cell,
-                        LeaseRow.encode(committed, next, leases, isByKey()),
-                        pages.take(leases, isByKey())));
+                        LeaseRow.encode(committed, next, leases, shelf, isByKey()),
+                        pages.take(leases, shelf, isByKey())));
     }
 
     /** The last change did not reach the journal. */
@@ -696,7 +835,7 @@ final class PopQueue {
 
     /** Stops being watched if nothing is left to end or to record. */
     synchronized void restIfIdle() {
-        if (!isChanged && leases.size() == 0) {
+        if (!isChanged && leaseCount() == 0) {
             isWatched = false;
             leases.shrink();
             endLines();
@@ -713,7 +852,7 @@ final class PopQueue {
      */
     synchronized boolean restore(byte[] row, SortedMap<Long, byte[]> recordedPages, long end) {
         pages.noteAgain(recordedPages); // a former master may have other ones
-        Optional<LeaseRow.Head> head = LeaseRow.decode(row, recordedPages, leases);
+        Optional<LeaseRow.Head> head = LeaseRow.decode(row, recordedPages, leases, shelf);
         boolean isIntact = head.isPresent();
         if (isIntact) {
             committed = head.get().committed();
@@ -736,34 +875,25 @@ final class PopQueue {
     /** Empty while the committed offset tells all. */
     synchronized Optional<OpenMessages> standing() {
         follow();
-        if (leases.size() == 0) {
+        if (leaseCount() == 0) {
             return Optional.empty();
         }
-        int waiting = leases.count(State.PUT_OFF) + leases.count(State.GIVEN_BACK);
-        int returned = leases.count(State.READY) + leases.count(State.WAITING);
+        int waiting = leases.putOff() + shelf.size() - shelf.ready();
+        int returned = leases.count(State.READY) + leases.count(State.WAITING) + shelf.ready();
+        long oldest = leases.size() == 0 ? next : leases.offset(leases.first());
         return Optional.of(
                 new OpenMessages(
                         next,
-                        leases.size() - waiting - returned,
+                        leaseCount() - waiting - returned,
                         waiting,
                         returned,
-                        leases.offset(leases.first())));
+                        Math.min(oldest, shelf.first())));
     }
 
     /** The ranges between the leases. None if they are orderly: all from the first one on comes again. */
     synchronized List<CopyRange> finished() {
         follow();
-        List<CopyRange> ranges = new ArrayList<>();
-        int index = hasOrderlyLeases() ? Leases.NONE : leases.firstFrom(committed);
-        while (index != Leases.NONE) {
-            long from = leases.offset(index) + 1;
-            index = leases.after(index);
-            long to = index == Leases.NONE ? next : leases.offset(index);
-            if (from < to) {
-                ranges.add(new CopyRange(queueId, from, to));
-            }
-        }
-        return ranges;
+        return hasOrderlyLeases() ? List.of() : shelf.gaps(leases, queueId, committed, next);
     }
 
     /** Acknowledges a range without receipts. Messages before it that were never popped get ready leases. */
@@ -771,7 +901,13 @@ final class PopQueue {
         if (next(false) < 0 || !followsReset(committed)) {
             return;
         }
+        if (isByKey() && next < from && leases.size() + from - next > MAX_READY) {
+            return; // without their keys they can't be shelved, so the range comes again
+        }
         for (; next < from; next++) {
+            if (leases.count(State.READY) >= MAX_READY) {
+                shelve(alone(it -> leases.state(it) == State.READY));
+            }
             leases.setState(leases.add(next, Grant.NOBODY), State.READY);
         }
         endLeases(from, to);
@@ -785,7 +921,9 @@ final class PopQueue {
         follow();
         int index = leases.find(offset);
         if (index == Leases.NONE) {
-            return offset < next ? Optional.of(LeaseState.ENDED) : Optional.empty();
+            return offset < next && !shelf.has(offset)
+                    ? Optional.of(LeaseState.ENDED)
+                    : Optional.empty();
         }
         if (!leases.wasPopped(index)) {
             return Optional.empty();

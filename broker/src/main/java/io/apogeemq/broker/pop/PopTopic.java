@@ -163,9 +163,13 @@ final class PopTopic implements PopQueue.Home {
         return leasesOfGroup.get();
     }
 
-    void countLeases(int more) {
+    void countLeases(int more, int moreAside) {
         leasesOfGroup.addAndGet(more);
-        all.countLeases(more);
+        all.countLeases(more, moreAside);
+    }
+
+    Shelver shelver() {
+        return all.shelver();
     }
 
     @Override

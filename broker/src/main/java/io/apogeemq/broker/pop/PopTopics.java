@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 
 /**
@@ -33,20 +34,24 @@ final class PopTopics {
     private final ConsumerOffsets offsets;
     private final LongPollTable longPolls;
     private final PopRetryTopics retries;
+    private final Shelver shelver;
     private final BiPredicate<String, String> isPulled;
     private final ConcurrentMap<String, OfGroup> byGroup = new ConcurrentHashMap<>();
     private final Set<PopQueue> watched = ConcurrentHashMap.newKeySet();
     private final AtomicInteger leases = new AtomicInteger();
+    private final LongAdder aside = new LongAdder(); // put off or shelved
     private volatile Runnable onWork = () -> {};
 
     PopTopics(
             ConsumerOffsets offsets,
             LongPollTable longPolls,
             PopRetryTopics retries,
+            Shelver shelver,
             BiPredicate<String, String> isPulled) {
         this.offsets = offsets;
         this.longPolls = longPolls;
         this.retries = retries;
+        this.shelver = shelver;
         this.isPulled = isPulled;
     }
 
@@ -119,11 +124,23 @@ final class PopTopics {
         return isPulled.test(group, topic);
     }
 
+    Shelver shelver() {
+        return shelver;
+    }
+
+    long allLeases() {
+        return leases.get() + aside.sum();
+    }
+
+    /** Those that count towards the limits. */
     int leases() {
         return leases.get();
     }
 
-    void countLeases(int more) {
+    void countLeases(int more, int moreAside) {
+        if (moreAside != 0) {
+            aside.add(moreAside);
+        }
         leases.addAndGet(more);
     }
 

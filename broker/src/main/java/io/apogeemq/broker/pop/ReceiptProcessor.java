@@ -3,6 +3,7 @@ package io.apogeemq.broker.pop;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.pop.PopQueue.Validity;
+import io.apogeemq.broker.pull.Reads;
 import io.apogeemq.broker.topic.LightTopics;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.MqException;
@@ -23,12 +24,13 @@ import io.apogeemq.store.MessageReads;
 import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.Executor;
 
 /**
  * Handles ACK_MESSAGE (200051), BATCH_ACK_MESSAGE (200151) and CHANGE_MESSAGE_INVISIBLETIME (200053). A receipt
  * reaches only leases of the group and topic in the request, and only those of the pop that it came from.
  *
- * <p>Threads: the io thread. Hot: writes nothing.
+ * <p>Threads: the io thread. Hot: writes nothing. A cold-read thread takes over if a lease must be fetched from the disk.
  */
 final class ReceiptProcessor {
     /** Bits of one batch: each costs a lookup. */
@@ -39,11 +41,13 @@ final class ReceiptProcessor {
     private final ChannelLeases channels; // null on a slave, which takes no receipts
     private final MessageReads store;
     private final Clock clock;
+    private final Executor coldRead;
     private final BrokerStats stats;
 
     ReceiptProcessor(Core core, PopTopics popped, ChannelLeases channels) {
         this.channels = channels;
         this.popped = popped;
+        this.coldRead = core.host().coldRead();
         this.topics = core.topics().light();
         this.store = core.host().store();
         this.clock = core.host().clock();
@@ -52,9 +56,14 @@ final class ReceiptProcessor {
 
     void acknowledge(RemotingCommand request, Reply reply) {
         var header = AckMessageRequestHeader.read(request.fields());
+        acknowledge(header, LiteReceiptHeader.liteTopicIn(request.fields()), reply, false);
+    }
+
+    private void acknowledge(
+            AckMessageRequestHeader header, String channel, Reply reply, boolean mayBlock) {
         Receipt receipt = parse(header.extraInfo());
         String topic = TopicMark.poppedTopic(header.consumerGroup(), header.topic());
-        String channel = LiteReceiptHeader.liteTopicIn(request.fields());
+
         PopQueue queue =
                 channel.isEmpty()
                         ? queueOrNull(
@@ -63,7 +72,11 @@ final class ReceiptProcessor {
         Validity validity =
                 queue == null
                         ? Validity.STALE
-                        : queue.acknowledge(header.offset(), receipt.popTime());
+                        : acknowledge(queue, header.offset(), receipt.popTime(), mayBlock);
+        if (validity == Validity.SHELVED) {
+            awaitShelf(reply, mayBlock, () -> acknowledge(header, channel, reply, true));
+            return;
+        }
         if (validity != Validity.VALID && !channel.isEmpty()) {
             String stored = requireInChannel(topic, channel, header.offset());
             if (header.offset() >= channels.committed(header.consumerGroup(), topic, channel)
@@ -102,6 +115,23 @@ final class ReceiptProcessor {
         reply.succeed();
     }
 
+    private Validity acknowledge(PopQueue queue, long offset, long popTime, boolean mayBlock) {
+        Validity validity = queue.acknowledge(offset, popTime);
+        while (validity == Validity.SHELVED && popped.shelver().fetch(queue, offset, mayBlock)) {
+            validity = queue.acknowledge(offset, popTime);
+        }
+        return validity;
+    }
+
+    private void awaitShelf(Reply reply, boolean mayBlock, Runnable again) {
+        if (mayBlock) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_BUSY,
+                    "the other replicas have not confirmed this broker's log yet, try again later");
+        }
+        Reads.continueOn(coldRead, reply, "of a lease", again, () -> {});
+    }
+
     /** Everything is checked before anything is acknowledged. */
     void acknowledgeAll(RemotingCommand request, Reply reply) {
         List<BatchAckBody.Acks> batch = BatchAckBody.fromJson(request.bodyBytes()).acks();
@@ -114,7 +144,16 @@ final class ReceiptProcessor {
             throw RequestRefused.invalid(
                     "the batch acknowledges " + count + " messages; the limit is " + MAX_BATCH);
         }
-        for (int i = 0; i < batch.size(); i++) {
+        acknowledgeAll(batch, bits, 0, reply, false);
+    }
+
+    private void acknowledgeAll(
+            List<BatchAckBody.Acks> batch,
+            List<BitSet> bits,
+            int from,
+            Reply reply,
+            boolean mayBlock) {
+        for (int i = from; i < batch.size(); i++) {
             BatchAckBody.Acks acks = batch.get(i);
             String topic = TopicMark.poppedTopic(acks.consumerGroup(), acks.topic());
             PopQueue queue = queueOrNull(acks.consumerGroup(), topic, acks.mark(), acks.queueId());
@@ -122,7 +161,18 @@ final class ReceiptProcessor {
             for (int bit = set.nextSetBit(0);
                     queue != null && bit >= 0;
                     bit = set.nextSetBit(bit + 1)) {
-                queue.acknowledge(acks.startOffset() + bit, acks.popTime());
+                long offset = acks.startOffset() + bit;
+                // A batch may need more pages than an io thread has time for.
+                Validity validity =
+                        mayBlock
+                                ? acknowledge(queue, offset, acks.popTime(), true)
+                                : queue.acknowledge(offset, acks.popTime());
+                if (validity == Validity.SHELVED) {
+                    int rest = i;
+                    awaitShelf(
+                            reply, mayBlock, () -> acknowledgeAll(batch, bits, rest, reply, true));
+                    return;
+                }
             }
             stats.acknowledged(acks.consumerGroup(), topic, set.cardinality());
         }
@@ -132,9 +182,22 @@ final class ReceiptProcessor {
     void change(RemotingCommand request, Reply reply) {
         var header = ChangeInvisibleTimeRequestHeader.read(request.fields());
         PopGate.requireInvisibleTime(header.invisibleTime(), 0);
+        String channel = LiteReceiptHeader.liteTopicIn(request.fields());
+        boolean isGivenBack =
+                header.giveBack()
+                        || (!channel.isEmpty() && LiteReceiptHeader.suspendIn(request.fields()));
+        change(header, channel, isGivenBack, reply, false);
+    }
+
+    private void change(
+            ChangeInvisibleTimeRequestHeader header,
+            String channel,
+            boolean isGivenBack,
+            Reply reply,
+            boolean mayBlock) {
         Receipt receipt = parse(header.extraInfo());
         String topic = TopicMark.poppedTopic(header.consumerGroup(), header.topic());
-        String channel = LiteReceiptHeader.liteTopicIn(request.fields());
+
         PopQueue queue =
                 channel.isEmpty()
                         ? queueOrNull(
@@ -146,13 +209,18 @@ final class ReceiptProcessor {
                 queue == null
                         ? OptionalLong.empty()
                         : queue.change(
-                                header.offset(),
-                                receipt.popTime(),
-                                now,
-                                deadline,
-                                header.giveBack()
-                                        || (!channel.isEmpty()
-                                                && LiteReceiptHeader.suspendIn(request.fields())));
+                                header.offset(), receipt.popTime(), now, deadline, isGivenBack);
+        if (popTime.isEmpty()
+                && queue != null
+                && queue.mayHold(header.offset(), receipt.popTime())) {
+            if (popped.shelver().fetch(queue, header.offset(), mayBlock)) {
+                change(header, channel, isGivenBack, reply, mayBlock);
+            } else {
+                awaitShelf(
+                        reply, mayBlock, () -> change(header, channel, isGivenBack, reply, true));
+            }
+            return;
+        }
         if (popTime.isEmpty() && !channel.isEmpty()) {
             throw new RequestRefused(
                     ResponseCode.RECEIPT_EXPIRED,

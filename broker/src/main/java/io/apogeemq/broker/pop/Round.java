@@ -286,6 +286,15 @@ final class Round {
         }
     }
 
+    /** See {@link Shelver#fetchKeys}. A thread that may block can read all pages: nothing is popped while the log is unconfirmed. */
+    boolean fetchKeys(PopQueue queue, long[] keys) {
+        boolean isFetched = queue.owner().shelver().fetchKeys(queue, keys, mayBlock);
+        if (!isFetched && !mayBlock) {
+            noted(Later.ON_DISK);
+        }
+        return isFetched;
+    }
+
     /** The failure is the answer only if no other queue has anything to give. */
     QueueRead failed(RuntimeException cause) {
         failure = cause;

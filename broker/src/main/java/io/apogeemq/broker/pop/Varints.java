@@ -23,7 +23,11 @@ final class Varints {
         /** Its length, then UTF-8. */
         Writer put(String text) {
             byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-            put(utf8.length).bytes.writeBytes(utf8);
+            return put(utf8.length).append(utf8);
+        }
+
+        Writer append(byte[] encoded) {
+            bytes.writeBytes(encoded);
             return this;
         }
 
@@ -38,6 +42,10 @@ final class Varints {
 
         Reader(byte[] encoded) {
             bytes = ByteBuffer.wrap(encoded);
+        }
+
+        boolean hasNext() {
+            return bytes.hasRemaining();
         }
 
         long next() {

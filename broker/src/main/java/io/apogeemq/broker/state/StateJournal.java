@@ -2,6 +2,8 @@ package io.apogeemq.broker.state;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -12,12 +14,16 @@ import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.HostAddress;
+import io.apogeemq.store.file.MappedSlice;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -142,7 +148,7 @@ public final class StateJournal {
                         return false;
                     }
                     long start = store.offsets().max();
-                    long end = append(entries);
+                    long end = append(entries, maxMessageBytes).endOffset();
                     files.forEach(file -> file.apply(entries, start, end));
                     return true;
                 });
@@ -154,7 +160,7 @@ public final class StateJournal {
     public boolean record(StateTable table, List<StateEntry> entries) {
         long start = store.offsets().max();
         try {
-            long end = append(entries);
+            long end = append(entries, maxMessageBytes).endOffset();
             files.stream()
                     .filter(
                             file ->
@@ -175,7 +181,42 @@ public final class StateJournal {
         }
     }
 
-    private long append(List<StateEntry> entries) {
+    /**
+     * Appends an entry that no table applies, so that a row can point to it. It lasts as long as the log there.
+     *
+     * @return its physical offset; empty if the log does not take it now
+     */
+    public OptionalLong deposit(StateEntry entry) {
+        return read(
+                () -> {
+                    try {
+                        return OptionalLong.of(
+                                append(List.of(entry), () -> MAX_BODY_BYTES).physicalOffset());
+                    } catch (RequestRefused e) {
+                        return OptionalLong.empty();
+                    }
+                });
+    }
+
+    /** The value of a confirmed {@link #deposit}; empty if the log no longer has it. Takes no lock. */
+    public Optional<byte[]> deposited(long physicalOffset, String table, String key) {
+        try (MappedSlice slice = store.record(physicalOffset).orElse(null)) {
+            MessageExt record =
+                    slice == null ? null : RecordDecoder.decode(slice.buffer().duplicate());
+            if (record == null || !record.topic().equals(TopicName.BROKER_STATE)) {
+                return Optional.empty();
+            }
+            return new StateRecords(table)
+                    .accept(record.body()).stream()
+                            .filter(it -> it.key().equals(key))
+                            .map(StateEntry::value)
+                            .findFirst();
+        } catch (IOException e) {
+            return Optional.empty(); // it is another record
+        }
+    }
+
+    private AppendReceipt append(List<StateEntry> entries, IntSupplier maxBodyBytes) {
         if (!isLeading()) {
             throw new RequestRefused(
                     ResponseCode.SERVICE_NOT_AVAILABLE,
@@ -183,8 +224,7 @@ public final class StateJournal {
         }
         AppendReceipt receipt = new AppendReceipt();
         for (byte[] body :
-                StateRecords.encode(
-                        entries, Math.min(MAX_BODY_BYTES, maxMessageBytes.getAsInt()))) {
+                StateRecords.encode(entries, Math.min(MAX_BODY_BYTES, maxBodyBytes.getAsInt()))) {
             store.append(
                     AppendRequest.internal(
                             TopicName.BROKER_STATE, host, store.now(), body, NO_PROPERTIES),
@@ -195,7 +235,7 @@ public final class StateJournal {
                         "nothing was changed: " + receipt.detail());
             }
         }
-        return receipt.endOffset();
+        return receipt;
     }
 
     /** All tables by name, each as in its file. */

@@ -108,7 +108,7 @@ class PopPowerCutTest {
     private void step() {
         PopTopic topic = popped.findOrAdd("G", TOPIC);
         PopQueue queue = topic.queue(TopicMark.ORIGINAL, 0);
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(15)) {
             case 0, 1 -> pop(topic);
             case 2 -> table.record(List.of(queue));
             case 3 -> journal.tick();
@@ -116,10 +116,13 @@ class PopPowerCutTest {
             case 5 -> journal.save();
             case 6 -> {
                 clock.advanceMillis(random.nextInt(600));
+                popped.shelver().fetchDue(queue, true);
                 queue.expire(clock.millis(), false, 100)
                         .forEach(lease -> queue.end(lease.offset(), false));
             }
             case 7 -> loops.takeTurn(random);
+            case 8 -> queue.shelve(0);
+            case 9 -> popped.shelver().write(queue);
             default -> useReceipt(queue);
         }
     }
@@ -163,7 +166,8 @@ class PopPowerCutTest {
             return;
         }
         Held message = held.remove(isOrderly ? 0 : random.nextInt(held.size()));
-        if (random.nextInt(10) == 0) {
+        popped.shelver().fetch(queue, message.offset, true);
+        if (random.nextInt(isOrderly ? 10 : 3) == 0) {
             queue.change(
                     message.offset,
                     message.popTime,
@@ -172,6 +176,8 @@ class PopPowerCutTest {
                     random.nextBoolean());
             if (isOrderly) {
                 held.clear();
+            } else if (random.nextBoolean()) {
+                held.add(message);
             }
         } else if (queue.acknowledge(message.offset, message.popTime) == PopQueue.Validity.VALID) {
             acknowledged.set((int) message.offset);
@@ -273,14 +279,15 @@ class PopPowerCutTest {
                                 journal,
                                 journal.open(
                                         new OffsetTable(
-                                                journal, offsets, store, CONFIG, Set.of(),
-                                                clock))));
+                                                journal, offsets, store, CONFIG, Set.of(), clock)),
+                                store));
         popped =
                 new PopTopics(
                         offsets,
                         new LongPollTable(BrokerFixture.config(Path.of("unused")).pull()),
                         retries,
+                        new Shelver(journal, store, clock),
                         (group, topic) -> false);
-        table.restoreInto(popped, store);
+        table.restoreInto(popped);
     }
 }

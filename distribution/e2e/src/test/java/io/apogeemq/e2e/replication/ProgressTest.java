@@ -17,6 +17,7 @@ import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -61,6 +62,35 @@ class ProgressTest extends TwoBrokerFixture {
         cluster.start("b");
 
         assertEquals(List.of(0L, 20L, 40L, 60L), popAll("b", 4));
+    }
+
+    /** They are so many that both brokers keep them on a shelf. */
+    @Test
+    void thousandsThatWaitForARetryMoveAlong() {
+        admin("updateBrokerConfig -k maxPopLeasesPerGroup -v 100 -b " + cluster.master("a"));
+        IntStream.range(0, 9000).forEach(it -> send(""));
+        var group = new PoppingGroup(cluster.admin(), cluster.master("a"));
+        List<Long> waiting = new ArrayList<>();
+        while (waiting.size() < 8991) {
+            for (PoppedMessage popped : group.pop(1)) {
+                if (popped.message().queueOffset() % 1000 == 900) {
+                    group.ack(popped);
+                } else {
+                    group.putOff(popped, 3_600_000);
+                    waiting.add(popped.message().queueOffset());
+                }
+            }
+        }
+
+        cluster.run(MOVE);
+        cluster.stop("b");
+        cluster.start("b");
+
+        List<Long> again = new ArrayList<>();
+        while (again.size() < waiting.size()) {
+            again.addAll(popAll("b", 1));
+        }
+        assertEquals(waiting, again.stream().sorted().toList());
     }
 
     @Test

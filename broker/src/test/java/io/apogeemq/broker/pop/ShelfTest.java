@@ -1,0 +1,300 @@
+package io.apogeemq.broker.pop;
+
+import static io.apogeemq.broker.pop.Popper.HOUR;
+import static io.apogeemq.broker.pop.Popper.awaitThat;
+import static io.apogeemq.broker.pop.Popper.counted;
+import static io.apogeemq.remoting.code.ResponseCode.RECEIPT_EXPIRED;
+import static io.apogeemq.remoting.code.ResponseCode.SUCCESS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.budget.Holding;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.PeerRequests;
+import io.apogeemq.remoting.protocol.lag.LagReport;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
+import io.apogeemq.remoting.protocol.pop.Receipt;
+import io.apogeemq.store.RefusingFiles;
+import io.apogeemq.store.StoreConfig;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A group puts off many more messages than it may have in flight. The body and the key of each are its number. */
+class ShelfTest {
+    private static final int MAILS = 1200;
+    private static final String LIMIT = "maxPopLeasesPerGroup=100";
+
+    @TempDir Path directory;
+    private BrokerFixture broker;
+    private Popper group;
+
+    @AfterEach
+    void stop() {
+        broker.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void receiptsWorkAndAllElseComesBackOnTimeAfterARestart(boolean isCold) {
+        start(
+                new BrokerFixture(
+                        (StoreConfig it) -> isCold ? it.toBuilder().hotBytes(1).build() : it,
+                        directory,
+                        LIMIT),
+                "");
+        List<Receipt> receipts = putOffAll();
+        assertEquals(SUCCESS, group.ack(receipts.get(0)));
+
+        broker.restart();
+
+        assertEquals(1, group.committed(0));
+        assertEquals(MAILS - 1, waiting());
+        Receipt real = receipts.get(100);
+        var forged = new Receipt(100, 1, HOUR, 0, real.mark(), real.brokerName(), 0, 100);
+        assertEquals(RECEIPT_EXPIRED, group.ack(forged));
+        assertEquals(SUCCESS, group.ack(receipts.get(200)));
+        assertEquals(SUCCESS, group.change(receipts.get(300), 5 * HOUR).code());
+        byte[] batch =
+                PeerRequests.batchAck(group.group(), "Mails", List.of(receipts.get(400))).toJson();
+        assertEquals(
+                SUCCESS,
+                broker.call(
+                                RemotingCommand.request(
+                                        RequestCode.BATCH_ACK_MESSAGE, CommandHeader.EMPTY, batch))
+                        .code());
+        assertEquals(List.of(), group.pop());
+
+        broker.skip(Duration.ofHours(2));
+        expectAllBut(1, 0, 200, 300, 400);
+        awaitThat(() -> group.committed(0) == 300);
+        broker.skip(Duration.ofHours(4));
+        assertEquals("300:1", counted(group.next()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyItsOwnKeyWaitsForAShelvedMessage(boolean isRestarted) {
+        start(
+                new BrokerFixture(
+                        (StoreConfig it) -> it.toBuilder().hotBytes(1).build(), directory, LIMIT),
+                "");
+        group.setGroup("'attributes':{'+order':'key'}");
+        List<Receipt> receipts = putOffAll();
+        if (isRestarted) {
+            broker.restart();
+        }
+        group.sendWith(0, key(7), "behind 7");
+        group.sendWith(0, key(-1), "free");
+
+        List<PoppedMessage> free = group.next();
+        assertEquals("free:0", counted(free));
+        assertEquals(SUCCESS, group.ack(receipts.get(7)));
+        List<PoppedMessage> behind = group.next();
+        assertEquals("behind 7:0", counted(behind));
+        group.ackAll(List.of(free.get(0), behind.get(0)));
+        broker.skip(Duration.ofHours(2));
+        expectAllBut(1, 7);
+    }
+
+    @Test
+    void aGroupThatIsOrderedByKeyLaterBeginsAgainAtItsShelf() {
+        start(new BrokerFixture(directory, LIMIT), "");
+        putOffAll();
+
+        group.setGroup("'attributes':{'+order':'key'}");
+
+        expectAllBut(0);
+    }
+
+    @Test
+    void aFullDiskServesPopsAndReceipts() {
+        var disk = new RefusingFiles();
+        start(new BrokerFixture(disk, directory, LIMIT), "");
+        Popper.of(broker, "Filler", 1);
+        disk.fillDisk();
+        try {
+            for (int bytes : new int[] {400_000, 4000, 1}) {
+                awaitThat(
+                        () ->
+                                IntStream.range(0, 100)
+                                        .anyMatch(
+                                                i ->
+                                                        broker.send(
+                                                                                "Filler",
+                                                                                0,
+                                                                                "",
+                                                                                new byte[bytes])
+                                                                        .code()
+                                                                != SUCCESS));
+            }
+
+            assertEquals(SUCCESS, group.ack(putOffAll().get(5)));
+
+            broker.skip(Duration.ofHours(2));
+            expectAllBut(1, 5);
+        } finally {
+            disk.heal();
+        }
+    }
+
+    @Test
+    void aShelvedMessageKeepsItsPriority() {
+        start(new BrokerFixture(directory, LIMIT), "+message.type=PRIORITY");
+        putOffAll();
+
+        broker.skip(Duration.ofHours(2));
+
+        broker.awaitVisible("%RETRY%G_Mails", 1, MAILS);
+        expectAllBut(1);
+    }
+
+    @Test
+    void aResetEmptiesTheShelf() {
+        start(new BrokerFixture(directory, LIMIT), "");
+        List<Receipt> receipts = putOffAll();
+
+        group.admin(
+                RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
+                "topic",
+                "Mails",
+                "group",
+                "G",
+                "timestamp",
+                0,
+                "isForce",
+                true);
+
+        assertEquals(RECEIPT_EXPIRED, group.change(receipts.get(9), HOUR).code());
+        assertEquals(0, waiting());
+        expectAllBut(0);
+    }
+
+    @Test
+    void whatRetentionHasDeletedDoesNotComeAgain() {
+        start(new BrokerFixture(directory, LIMIT), "+retention=1h");
+        broker.skip(Duration.ofMinutes(50));
+        putOffAll();
+        broker.skip(Duration.ofMinutes(20));
+        awaitThat(
+                () ->
+                        group.admin(RequestCode.GET_MIN_OFFSET, "topic", "Mails", "queueId", 0)
+                                        .number("offset")
+                                == MAILS);
+
+        broker.skip(Duration.ofHours(1));
+
+        awaitThat(() -> group.committed(0) == MAILS);
+
+        assertEquals(0, waiting());
+        assertEquals(List.of(), group.pop());
+    }
+
+    @Test
+    void pullsSkipNoShelvedMessage() {
+        start(new BrokerFixture(directory, LIMIT), "");
+        putOffAll();
+
+        group.setMode("PULL");
+
+        assertEquals(0, group.committed(0));
+        assertEquals("0", broker.status().get("apogee.popLeases"));
+    }
+
+    @Test
+    void theShelfGoesWithItsTopic() {
+        start(new BrokerFixture(directory, LIMIT), "");
+        putOffAll();
+
+        group.admin(RequestCode.DELETE_TOPIC_IN_BROKER, "topic", "Mails");
+
+        awaitThat(() -> heapOfLeases() == 0);
+        broker.restart();
+        assertEquals("0", broker.status().get("apogee.popLeases"));
+    }
+
+    private void start(BrokerFixture started, String attributes) {
+        broker = started;
+        group = new Popper(broker, "G", "Mails");
+        assertEquals(SUCCESS, broker.createTopic("Mails", 2, 6, attributes).code());
+        String priority =
+                !attributes.contains("PRIORITY") ? "" : PropertyKeys.PRIORITY + "\u00011\2";
+        for (int i = 0; i < MAILS; i++) {
+            byte[] body = Integer.toString(i).getBytes(StandardCharsets.UTF_8);
+            assertEquals(
+                    SUCCESS,
+                    broker.send("Mails", 0, priority.isEmpty() ? key(i) : priority, body).code());
+        }
+    }
+
+    private static String key(int number) {
+        return PropertyKeys.SHARDING_KEY + '\1' + number + '\2';
+    }
+
+    /** Returns when they have left the heap. */
+    private List<Receipt> putOffAll() {
+        List<Receipt> receipts = new ArrayList<>();
+        while (receipts.size() < MAILS) {
+            for (PoppedMessage mail : next()) {
+                assertEquals(SUCCESS, group.change(mail.receipt(), HOUR).code());
+                receipts.add(mail.receipt());
+            }
+        }
+        assertTrue(heapOfLeases() > 0);
+        awaitThat(() -> heapOfLeases() < MAILS * 36);
+        assertEquals(MAILS, waiting());
+        return receipts;
+    }
+
+    /** Each comes once. */
+    private void expectAllBut(int attempts, Integer... missing) {
+        List<String> expected =
+                IntStream.range(0, MAILS)
+                        .filter(it -> !List.of(missing).contains(it))
+                        .mapToObj(it -> it + ":" + attempts)
+                        .sorted()
+                        .toList();
+        List<String> got = new ArrayList<>();
+        while (got.size() < expected.size()) {
+            List<PoppedMessage> more = next();
+            group.ackAll(more);
+            got.addAll(List.of(counted(more).split(" ")));
+        }
+        assertEquals(expected, got.stream().sorted().toList());
+        assertEquals(List.of(), group.pop());
+    }
+
+    private List<PoppedMessage> next() {
+        List<PoppedMessage> popped = group.next();
+        assertFalse(popped.isEmpty(), "the group is held up");
+        return popped;
+    }
+
+    private long heapOfLeases() {
+        return broker.budget()
+                .ofAddress(InetAddress.getLoopbackAddress())
+                .user()
+                .bytes(Holding.LEASES);
+    }
+
+    private long waiting() {
+        byte[] report = group.admin(RequestCode.GET_LAG, "group", "G").body();
+        return LagReport.fromJson(report).topics().stream()
+                .mapToLong(it -> it.lag().waitingRetries().orElse(0))
+                .sum();
+    }
+}
