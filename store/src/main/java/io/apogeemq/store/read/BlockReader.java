@@ -3,11 +3,10 @@ package io.apogeemq.store.read;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.message.SysFlag;
+import io.apogeemq.store.commitlog.DamageReports;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.file.MappedSlice;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,11 +16,6 @@ import java.util.Optional;
  * <p>Threads: any.
  */
 public final class BlockReader {
-    private static final int SCAN_LIMIT = 800;
-    private static final int MAX_SLICES = 1000;
-    private static final int MAX_UNPACKED_BYTES = 4 << 20;
-    private static final long MAX_FILTER_NANOS = 10_000_000;
-
     private final Clock clock;
     private final OpenBatches batches = new OpenBatches();
     private final ThreadLocal<RecordScanner> scanners = ThreadLocal.withInitial(RecordScanner::new);
@@ -100,114 +94,86 @@ public final class BlockReader {
     public final class Read {
         private final ReadRequest request;
         private final EntryFilter filter;
-        private final PropertyFilter properties;
-        private final long deadlineNanos;
-        private final List<MappedSlice> slices = new ArrayList<>();
+        private final SliceCollector slices;
+        private final long deadlineNanos = clock.nanoTime() + MessageReader.MAX_FILTER_NANOS;
         private long next;
-        private int messages;
-        private int bytes;
-        private int passed;
-        private long unpackedBytes;
-        private boolean isFull;
-        private boolean isLost;
 
         private Read(ReadRequest request) {
             this.request = request;
             this.filter = request.filter();
-            this.properties = filter.propertyFilter();
-            this.deadlineNanos = clock.nanoTime() + MAX_FILTER_NANOS;
+            this.slices = SliceCollector.ofCopies(filter.propertyFilter());
             this.next = request.queueOffset();
         }
 
         /** Goes on in a block that ends behind the offset reached so far. Returns whether it wants more. */
         public boolean take(ByteBuffer block) {
-            for (int at = positionOf(block, next);
-                    at < block.limit() && hasRoom();
-                    at += block.getInt(at)) {
-                take(block, at);
+            for (int at = positionOf(block, next); at < block.limit(); at += block.getInt(at)) {
+                if (!take(block, at) || isOver()) {
+                    return false;
+                }
             }
-            return hasRoom();
+            return true;
         }
 
-        private void take(ByteBuffer block, int at) {
+        /** Returns whether it got behind the record, and may go on. */
+        private boolean take(ByteBuffer block, int at) {
             long first = block.getLong(at + RecordLayout.QUEUE_OFFSET);
             if (first > next) { // those between were lost before they were archived
-                endAtLoss(first);
-                return;
+                return endAtLoss(first);
             }
             if (filter == EntryFilter.ALL
                     && !SysFlag.isInnerBatch(block.getInt(at + RecordLayout.SYS_FLAG))) {
-                add(copyOf(block, at), 1, first + 1);
-                return;
+                return add(block, at, 1);
             }
             RecordScanner record = parse(block, at);
             long end = first + record.messages();
             if (record.isInnerBatch() && request.takesBatches() && !filter.readsProperties()) {
-                add(copyOf(block, at), (int) (end - next), end);
-                return;
+                return add(block, at, (int) (end - next));
             }
             OpenBatch batch = batchOrNull(block, at, record);
             if (batch != null) {
-                unpack(batch);
-            } else if (next > first) { // a batch that can't be opened is one message
-                endAtLoss(end);
-            } else if (filter.accepts(record.tagHash())
-                    && properties.accepts(record.propertiesArray(), record.propertiesBytes())) {
-                add(copyOf(block, at), 1, first + 1);
-            } else {
-                pass(end);
+                slices.examined(batch.memoryBytes());
+                long before;
+                do {
+                    before = next;
+                    next = PackedRecords.unpack(batch, next, request, slices);
+                } while (next > before && next < end && !isOver());
+                return next == end;
             }
-        }
-
-        private void endAtLoss(long behind) {
-            isLost = next == request.queueOffset();
-            next = isLost ? behind : next;
-            isFull = true;
-        }
-
-        private void unpack(OpenBatch batch) {
-            for (int i = (int) (next - batch.queueOffset()); i < batch.count() && hasRoom(); i++) {
-                byte[] stored = filter.accepts(batch.tagHash(i)) ? batch.properties(i) : null;
-                if (stored != null && properties.accepts(stored, stored.length)) {
-                    add(single(batch, i, stored), 1, next + 1);
-                } else {
-                    pass(next + 1);
-                }
+            if (next > first) { // a batch that can't be opened is one message
+                return endAtLoss(end);
             }
-            unpackedBytes += batch.memoryBytes();
-        }
-
-        private void add(MappedSlice slice, int count, long end) {
-            isFull = messages > 0 && (long) bytes + slice.length() > request.maxBytes();
-            if (!isFull) {
-                slices.add(slice);
-                messages += count;
-                bytes += slice.length();
-                pass(end);
+            if (filter.accepts(record.tagHash())
+                    && slices.wants(record.propertiesArray(), record.propertiesBytes())) {
+                return add(block, at, 1);
             }
-        }
-
-        private void pass(long end) {
             next = end;
-            passed++;
-            isFull = filter.readsProperties() && clock.nanoTime() - deadlineNanos > 0;
+            return true;
         }
 
-        private boolean hasRoom() {
-            return !isFull
-                    && messages < request.maxMessages()
-                    && slices.size() < MAX_SLICES
-                    && passed < Math.max(SCAN_LIMIT, request.maxMessages())
-                    && unpackedBytes < MAX_UNPACKED_BYTES;
+        private boolean endAtLoss(long behind) {
+            next = slices.endAtLoss(request, next, behind, DamageReports.NONE);
+            return false;
+        }
+
+        private boolean add(ByteBuffer block, int at, int messages) {
+            boolean fits = slices.hasRoom(block.getInt(at), request);
+            if (fits) {
+                slices.addCopy(copyOf(block, at), messages);
+                next += messages;
+            }
+            return fits;
+        }
+
+        private boolean isOver() {
+            return slices.isFull(request)
+                    || next - request.queueOffset()
+                            >= Math.max(MessageReader.SCAN_LIMIT, request.maxMessages())
+                    || (filter.readsProperties() && clock.nanoTime() - deadlineNanos > 0);
         }
 
         public QueueRead result(long minOffset, long maxOffset) {
-            if (isLost) {
-                return new QueueRead.Lost(next, minOffset, maxOffset);
-            }
-            return messages == 0
-                    ? new QueueRead.Filtered(next, minOffset, maxOffset)
-                    : new ReadResult.Found(slices, next, minOffset, maxOffset, messages, bytes);
+            return slices.outcome(request.queueOffset(), next, minOffset, maxOffset);
         }
     }
 }

@@ -35,16 +35,13 @@ import java.util.function.LongSupplier;
 public final class MessageReader {
 
     /** A read scans at most this many entries, or as many as requested if that is more. */
-    private static final int SCAN_LIMIT = 800;
+    static final int SCAN_LIMIT = 800;
 
     /**
      * A read looks at properties for about this long. It bounds what an expensive filter, or a slow
      * disk, costs the other clients of the thread.
      */
-    private static final long MAX_FILTER_NANOS = 10_000_000;
-
-    /** One gathering write takes 1,024 parts. A response with more would be copied. */
-    private static final int MAX_SLICES = 1000;
+    static final long MAX_FILTER_NANOS = 10_000_000;
 
     /** Distance from the end of a queue within which its entries are taken to be in memory. */
     private static final long NEAR_ENTRIES = 4096;
@@ -218,9 +215,7 @@ public final class MessageReader {
                     }
                 } else if (filter.accepts(tags.of(entries, i))) {
                     int length = entries.recordBytes(i);
-                    if (!slices.hasRoom(length, request)
-                            || slices.slices() >= MAX_SLICES
-                            || slices.messages() == request.maxMessages()) {
+                    if (!slices.hasRoom(length, request) || slices.isFull(request)) {
                         return at + i - from;
                     }
                     long offset = at + i - from;
@@ -275,9 +270,7 @@ public final class MessageReader {
             ReadRequest request,
             SliceCollector slices)
             throws IOException {
-        if (slices.slices() >= MAX_SLICES
-                || slices.messages() >= request.maxMessages()
-                || slices.hasExaminedEnough()) {
+        if (slices.isFull(request)) {
             return offset;
         }
         EntryBuffer entries = window.entries();

@@ -107,7 +107,7 @@ final class PackedRecords {
                 && queueOffset < scanner.queueOffset() + scanner.messages();
     }
 
-    private static long unpack(
+    static long unpack(
             OpenBatch batch, long queueOffset, ReadRequest request, SliceCollector slices) {
         EntryFilter filter = request.filter();
         int index = (int) (queueOffset - batch.queueOffset());

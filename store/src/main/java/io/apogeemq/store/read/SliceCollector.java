@@ -27,6 +27,9 @@ final class SliceCollector {
 
     static final long ANY_OFFSET = -1;
 
+    /** One gathering write takes 1,024 parts. A response with more would be copied. */
+    private static final int MAX_SLICES = 1000;
+
     /** A few small records of a packed topic may unpack to gigabytes, which a filter then refuses. */
     private static final int MAX_EXAMINED_BYTES = 4 << 20;
 
@@ -60,7 +63,12 @@ final class SliceCollector {
         this.trust = trust;
         this.readAhead = readAhead;
         this.filter = filter;
-        this.repairsAtStart = commitLog.damage().repairs();
+        this.repairsAtStart = commitLog == null ? 0 : commitLog.damage().repairs();
+    }
+
+    /** For records that are not in the log: it takes only copies. */
+    static SliceCollector ofCopies(PropertyFilter filter) {
+        return new SliceCollector(null, null, null, filter);
     }
 
     int messages() {
@@ -124,8 +132,10 @@ final class SliceCollector {
         examinedBytes += itsBytes;
     }
 
-    boolean hasExaminedEnough() {
-        return examinedBytes >= MAX_EXAMINED_BYTES;
+    boolean isFull(ReadRequest request) {
+        return messages >= request.maxMessages()
+                || slices() >= MAX_SLICES
+                || examinedBytes >= MAX_EXAMINED_BYTES;
     }
 
     boolean wants(byte[] properties, int length) {
@@ -146,6 +156,11 @@ final class SliceCollector {
         runEnd += length;
         messages += itsMessages;
         bytes += length;
+    }
+
+    void addCopy(MappedSlice record, int itsMessages) {
+        take(record.length(), itsMessages);
+        slices.add(record);
     }
 
     /** Adds the record that was built for a message of a packed batch. */

@@ -36,20 +36,23 @@ final class DedupStore implements AutoCloseable {
 
     /** Loads the keys as a new master does. The caller takes the place of the thread {@code dedup}. */
     Deduplicator load(int maxKeys) {
+        return load(maxKeys, Clock.SYSTEM);
+    }
+
+    Deduplicator load(int maxKeys, Clock clock) {
         awaitDispatched();
         var unused = new BoundedExecutor("dedup", 1, 1);
         var loaded =
-                new Deduplicator(
-                        store, () -> List.of(TOPIC), any -> true, maxKeys, unused, Clock.SYSTEM);
+                new Deduplicator(store, () -> List.of(TOPIC), any -> true, maxKeys, unused, clock);
         loaded.load();
         return loaded;
     }
 
-    void reopenWithRepairableDamage(int queueId, long queueOffset) throws IOException {
+    void reopenDamaged(int queueId, long queueOffset, boolean hasCopy) throws IOException {
         awaitDispatched();
         long physicalOffset = store.physicalOffset("T", queueId, queueOffset);
         store.close();
-        store = DamagedStore.open(config, physicalOffset, true);
+        store = DamagedStore.open(config, physicalOffset, hasCopy);
     }
 
     void awaitDispatched() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -104,12 +105,39 @@ class DeduplicatorTest {
         for (int i = 0; i < 15; i++) {
             assertTrue(isStored(i));
         }
-        log.reopenWithRepairableDamage(1, 1);
+        log.reopenDamaged(1, 1, true);
 
         deduplicator = log.load(MAX_KEYS);
 
         for (int i = 0; i < 15; i++) {
             assertFalse(isStored(i), "message " + i);
+        }
+    }
+
+    @Test
+    void loadingLeavesOutOnlyAFirstCopyWhoseRepairTakesTooLong() throws IOException {
+        for (int i = 0; i < 15; i++) {
+            assertTrue(isStored(i));
+        }
+        log.reopenDamaged(1, 1, false);
+        log.store.repairs().reports().repairedBy(() -> true, () -> {}); // by nobody
+        Clock fast =
+                new Clock() {
+                    @Override
+                    public long millis() {
+                        return SYSTEM.millis();
+                    }
+
+                    @Override
+                    public long nanoTime() {
+                        return SYSTEM.nanoTime() * 100;
+                    }
+                };
+
+        deduplicator = log.load(MAX_KEYS, fast);
+
+        for (int i = 0; i < 15; i++) {
+            assertEquals(i == 6, isStored(i), "message " + i);
         }
     }
 
