@@ -186,7 +186,7 @@ class ShelfTest {
 
     @Test
     void whatRetentionHasDeletedDoesNotComeAgain() {
-        start(new BrokerFixture(directory, LIMIT), "+retention=1h");
+        start(new BrokerFixture(directory, LIMIT, "cleanResourceInterval=1000"), "+retention=1h");
         broker.skip(Duration.ofMinutes(50));
         putOffAll();
         broker.skip(Duration.ofMinutes(20));
