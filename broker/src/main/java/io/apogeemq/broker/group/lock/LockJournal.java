@@ -70,7 +70,7 @@ public final class LockJournal implements LockKeeper {
             store.readToEnd(
                     TOPIC,
                     0,
-                    store.offsetByTime(TOPIC, 0, since, TimeBoundary.LOWER),
+                    Math.max(0, store.offsetByTime(TOPIC, 0, since, TimeBoundary.LOWER)),
                     slice ->
                             RecordDecoder.decodeAll(slice.buffer().duplicate())
                                     .forEach(this::apply));
