@@ -1,6 +1,7 @@
 package io.apogeemq.store;
 
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
@@ -111,6 +112,11 @@ public interface MessageReads {
     /** Whether a topic has queues, and they are those of a packed topic. */
     default boolean isPacked(String topic) {
         return false;
+    }
+
+    /** The layout of the queues that a topic has; plain if it has none. */
+    default QueueLayout layoutOf(String topic) {
+        return isPacked(topic) ? QueueLayout.PACKED : QueueLayout.PLAIN;
     }
 
     /**

@@ -81,8 +81,7 @@ public final class PullChecks {
         PullConfig limits = config();
         // Whole batches cost no work for each message, so only their bytes are limited.
         boolean takesBatches =
-                topic.isPacked()
-                        && PullSysFlag.has(pull.sysFlag(), PullSysFlag.PACKED)
+                PullSysFlag.takesBatches(pull.sysFlag(), topic.layout())
                         && !filter.readsProperties();
         int maxMessages = takesBatches ? Integer.MAX_VALUE : limits.maxMessages();
         return new ReadRequest(

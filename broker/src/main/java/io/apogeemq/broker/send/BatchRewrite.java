@@ -90,7 +90,7 @@ final class BatchRewrite implements BatchCheck {
         return switch (names.of(text, start, nameEnd - start)) {
             case KEEP, UNIQUE_KEY, WAIT, SHARDING_KEY, PRIORITY, REQUESTER -> true;
             case DROP, TRANSACTION, DELAY_LEVEL, DELAY_SECONDS, DELAY_MILLIS, DELIVER_AT -> false;
-            case LIGHT_QUEUES, LITE_TOPIC -> throw LightSends.inBatch();
+            case ADDRESS, DROPPED_ADDRESS -> throw LightSends.inBatch();
         };
     }
 }

@@ -3,7 +3,10 @@ package io.apogeemq.broker.send;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.flow.SendRequests;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -11,6 +14,7 @@ import io.apogeemq.store.LightQueueStore;
 import io.apogeemq.store.append.LightTargets;
 import io.apogeemq.store.commitlog.LightQueues;
 import io.apogeemq.store.light.LightQueueState;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +33,11 @@ final class LightSends {
 
     /** The store takes about 300 bytes for each light queue, and its consumers take more. */
     private static final int HEAP_BYTES_PER_QUEUE = 1000;
+
+    private static final byte[] CHANNEL =
+            PropertyKeys.LITE_TOPIC.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] QUEUES =
+            PropertyKeys.INNER_MULTI_DISPATCH.getBytes(StandardCharsets.US_ASCII);
 
     private final LightQueueStore queues;
     private final TopicConfigs topics;
@@ -55,7 +64,7 @@ final class LightSends {
                             .formatted(topic));
         }
         // Retries and dead letters bring the properties of their originals along.
-        if (!send.properties.namesLightQueues() || !LightQueues.mayHaveThem(topic)) {
+        if (!send.properties.hasAddress() || !LightQueues.mayHaveThem(topic)) {
             return;
         }
         // These are the properties of the request. BatchRewrite or PackedSend checks each message.
@@ -66,7 +75,7 @@ final class LightSends {
             refuse(
                     "a message for a light queue or lite topic can't be delayed or transactional: send it when it is due");
         }
-        List<String> names = names(topic, send.properties);
+        List<String> names = names(topic, send);
         Rights rights = send.reply.rights();
         var targets =
                 new LightTargets(names, otherParents(topic, names, rights), limit(topic, rights));
@@ -89,11 +98,13 @@ final class LightSends {
         return limit - Math.max(0, limit - ofOthers) / 4;
     }
 
-    private List<String> names(String topic, PropertyRewrite properties) {
-        String channel = properties.liteTopic();
+    private List<String> names(String topic, Send send) {
+        String channel =
+                PropertyScanner.text(send.properties.bytes(), 0, send.properties.length(), CHANNEL);
         List<String> names;
         if (channel.isEmpty()) {
-            names = Arrays.stream(properties.lightQueues().split(",", -1)).distinct().toList();
+            String[] named = SendRequests.property(send.request, QUEUES).split(",", -1);
+            names = named.length == 1 ? List.of(named) : Arrays.stream(named).distinct().toList();
         } else {
             LightQueueName.channelProblem(channel).ifPresent(LightSends::refuse);
             names = List.of(LightQueueName.ofChannel(topic, channel));

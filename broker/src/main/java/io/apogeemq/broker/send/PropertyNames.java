@@ -34,10 +34,10 @@ final class PropertyNames {
         PRIORITY,
         /** The client that waits for a reply. */
         REQUESTER,
-        /** Names of light queues: removed, since the store writes them with their offsets. */
-        LIGHT_QUEUES,
-        /** The lite topic. */
-        LITE_TOPIC,
+        /** Names further queues. */
+        ADDRESS,
+        /** The same, and is removed, since the store writes it. */
+        DROPPED_ADDRESS,
         /** Half message of a transaction. */
         TRANSACTION
     }
@@ -52,8 +52,13 @@ final class PropertyNames {
     private final boolean[] mayBeForbidden = new boolean[256]; // by the first byte of a name
 
     PropertyNames() {
-        add(PropertyKeys.INNER_MULTI_DISPATCH, Treatment.LIGHT_QUEUES); // the first one counts
-        add(PropertyKeys.LITE_TOPIC, Treatment.LITE_TOPIC);
+        for (String name : PropertyKeys.Trait.ADDRESS.names()) { // the first entry counts
+            add(
+                    name,
+                    PropertyKeys.Trait.STRIPPED.isOf(name)
+                            ? Treatment.DROPPED_ADDRESS
+                            : Treatment.ADDRESS);
+        }
         PropertyKeys.Trait.STRIPPED.names().forEach(name -> add(name, Treatment.DROP));
         add(PropertyKeys.UNIQUE_KEY, Treatment.UNIQUE_KEY);
         add(PropertyKeys.WAIT, Treatment.WAIT);

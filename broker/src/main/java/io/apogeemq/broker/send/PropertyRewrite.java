@@ -64,8 +64,7 @@ final class PropertyRewrite {
     private boolean hasShardingKey;
     private int priority;
     private boolean namesRequester;
-    private String lightQueues; // empty: none
-    private String liteTopic; // the same
+    private boolean hasAddress;
 
     /**
      * @param suffix encoded properties added to every message
@@ -144,8 +143,7 @@ final class PropertyRewrite {
         hasShardingKey = false;
         priority = Priority.NONE;
         namesRequester = false;
-        lightQueues = "";
-        liteTopic = "";
+        hasAddress = false;
         timer = Treatment.KEEP;
         deliverAt = 0;
         if (textLength > maxTextBytes) {
@@ -197,12 +195,11 @@ final class PropertyRewrite {
                                             valueLength,
                                             StandardCharsets.US_ASCII));
             case REQUESTER -> namesRequester = true;
-            case LIGHT_QUEUES -> {
-                lightQueues = new String(text, valueStart, valueLength, StandardCharsets.UTF_8);
+            case ADDRESS -> hasAddress = true;
+            case DROPPED_ADDRESS -> {
+                hasAddress = true;
                 return;
             }
-            case LITE_TOPIC ->
-                    liteTopic = new String(text, valueStart, valueLength, StandardCharsets.UTF_8);
             case WAIT -> waits = !isFalse(text, valueStart, valueLength);
             case DELAY_LEVEL ->
                     delayLevel = Math.max(0, DeliveryTime.number(text, start, nameEnd, entryEnd));
@@ -242,18 +239,9 @@ final class PropertyRewrite {
         out[length++] = VALUE_END;
     }
 
-    boolean namesLightQueues() {
-        return !lightQueues.isEmpty() || !liteTopic.isEmpty();
-    }
-
-    /** Names joined by commas, or an empty text. */
-    String lightQueues() {
-        return lightQueues;
-    }
-
-    /** Empty if the message has none. */
-    String liteTopic() {
-        return liteTopic;
+    /** Whether the request names queues besides its own. */
+    boolean hasAddress() {
+        return hasAddress;
     }
 
     boolean namesRequester() {

@@ -1,13 +1,13 @@
 package io.apogeemq.broker.topic;
 
 import io.apogeemq.common.topic.LightQueueName;
+import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageReads;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +33,7 @@ final class LostTopics {
                             if (isOrdinary(topic)
                                     && configured.find(topic).isEmpty()
                                     && !isDeleted.test(topic)) {
-                                topics.add(restored(topic, queues, store.isPacked(topic)));
+                                topics.add(restored(topic, queues, store.layoutOf(topic)));
                             }
                         });
         for (TopicConfig topic : topics.subList(0, Math.min(MAX_LINES, topics.size()))) {
@@ -46,14 +46,9 @@ final class LostTopics {
         return topics;
     }
 
-    private static TopicConfig restored(String topic, int queues, boolean isPacked) {
+    private static TopicConfig restored(String topic, int queues, QueueLayout layout) {
         return TopicConfig.of(topic, queues, queues, QueuePermission.READ_WRITE)
-                .withAttributes(
-                        isPacked
-                                ? Map.of(
-                                        TopicConfig.ATTRIBUTE_QUEUE_TYPE,
-                                        TopicConfig.QUEUE_TYPE_PACKED)
-                                : Map.of());
+                .withAttributes(layout.attributes());
     }
 
     /** Whether queues of this name belong to a topic that users create. */

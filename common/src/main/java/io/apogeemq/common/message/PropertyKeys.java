@@ -133,6 +133,8 @@ public final class PropertyKeys {
         SENT_ON,
         /** A message that is sent on keeps it only within its topic. */
         OF_TOPIC,
+        /** It enters a message in further queues, so that message can't be in a batch. */
+        ADDRESS,
         /** It holds a message back. Batches arrive at once, and lose it. */
         WAITS,
         /** It means the same in a batch as alone. */
@@ -158,7 +160,7 @@ public final class PropertyKeys {
             row(TIMER_DELIVER_MS, DISTINCT, WAITS, NOT_RETRIED);
             row(SHARDING_KEY, DISTINCT, SENT_ON, BATCHED);
             row(PRIORITY, DISTINCT, SENT_ON);
-            row(LITE_TOPIC, FREE, DISTINCT, OF_TOPIC);
+            row(LITE_TOPIC, ADDRESS, FREE, DISTINCT, OF_TOPIC);
             row(BUYER_ID, DISTINCT, SENT_ON);
             row(INSTANCE_ID, DISTINCT);
             row(CHECK_IMMUNITY_TIME_IN_SECONDS, OF_EXCHANGE);
@@ -196,7 +198,7 @@ public final class PropertyKeys {
             row(TRANSACTION_PREPARED_QUEUE_OFFSET, STRIPPED);
             row(INNER_NUM, STRIPPED);
             row(INNER_BASE, STRIPPED);
-            row(INNER_MULTI_DISPATCH, STRIPPED);
+            row(INNER_MULTI_DISPATCH, ADDRESS, STRIPPED);
             row(INNER_MULTI_QUEUE_OFFSET, STRIPPED);
             row(CORRELATION_ID, DISTINCT, SENT_ON, OF_EXCHANGE);
             row(REPLY_TO_CLIENT, SENT_ON, OF_EXCHANGE);

@@ -17,6 +17,8 @@ import apache.rocketmq.v2.TransactionResolution;
 import com.google.protobuf.ByteString;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.topic.QueueLayout;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.grpc.message.Times;
 import java.nio.file.Path;
@@ -65,6 +67,8 @@ class UnconfirmedSendsTest {
 
     @Test
     void everyKindIsStoredOnceAndSucceedsOnlyWhenItIsSafe() {
+        cluster.topic(
+                TopicConfig.named("Packed").withAttributes(QueueLayout.PACKED.attributes()), a);
         var due = Times.timestamp(System.currentTimeMillis() + 3_600_000);
         List<SendMessageRequest> requests =
                 List.of(
@@ -76,7 +80,8 @@ class UnconfirmedSendsTest {
                                 message(
                                         "T",
                                         "half",
-                                        it -> it.setMessageType(MessageType.TRANSACTION))));
+                                        it -> it.setMessageType(MessageType.TRANSACTION))),
+                        Stubs.request(message("Packed", "one"), message("Packed", "two")));
         for (int attempt = 0; attempt < 3; attempt++) {
             requests.forEach(it -> assertCode(Code.HA_NOT_AVAILABLE, send(it).getStatus()));
         }
@@ -99,6 +104,8 @@ class UnconfirmedSendsTest {
                         half.getTransactionId(),
                         TransactionResolution.COMMIT));
         cluster.awaitStored("T", 5);
+        assertEquals(1, answers.get(5).getEntries(1).getOffset());
+        cluster.awaitStored("Packed", 2);
     }
 
     private void startSlave() {

@@ -290,4 +290,10 @@ final class BatchQueue extends ConsumeQueue {
         }
         return index != UnitRepair.NOT_YET;
     }
+
+    /** Blank entries have no units, so a search ends behind them. */
+    @Override
+    long blanksOfGapAt(long queueOffset, EntryBuffer entry) throws IOException {
+        return blanksFrom(queueOffset - 1, -1, entry);
+    }
 }

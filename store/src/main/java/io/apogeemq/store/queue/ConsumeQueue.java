@@ -792,6 +792,22 @@ public sealed class ConsumeQueue permits BatchQueue {
         }
     }
 
+    /** Counts the blank entries where a search in the log has ended. They point to the record behind them. */
+    long blanksOfGapAt(long queueOffset, EntryBuffer entry) throws IOException {
+        return blanksFrom(queueOffset, 1, entry);
+    }
+
+    final long blanksFrom(long queueOffset, int step, EntryBuffer entry) throws IOException {
+        long blanks = 0;
+        for (long at = queueOffset; hasPlace(at); at += step, blanks++) {
+            readStored(at, 1, entry);
+            if (entry.count() == 0 || entry.hasMessage(0)) {
+                break;
+            }
+        }
+        return blanks;
+    }
+
     /** Whether it has a unit for each record, and not an entry for each message. */
     public final boolean isPacked() {
         return this instanceof BatchQueue;

@@ -53,14 +53,9 @@ public final class EntryCounts {
             entries.merge(queue.topic(), end - first, Long::sum);
             return;
         }
-        // Blank entries point to the record behind them. A packed queue has no units for them.
-        int step = queue.isPacked() ? -1 : 1;
-        for (long at = queue.isPacked() ? end - 1 : end; queue.hasPlace(at); at += step) {
-            queue.readStored(at, 1, entry);
-            if (entry.count() == 0 || entry.hasMessage(0)) {
-                break;
-            }
-            gaps.merge(queue.topic(), 1L, Long::sum);
+        long blanks = queue.blanksOfGapAt(end, entry);
+        if (blanks > 0) {
+            gaps.merge(queue.topic(), blanks, Long::sum);
         }
     }
 

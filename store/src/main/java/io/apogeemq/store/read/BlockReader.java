@@ -6,6 +6,8 @@ import io.apogeemq.common.message.SysFlag;
 import io.apogeemq.store.commitlog.DamageReports;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.packed.OpenBatch;
+import io.apogeemq.store.packed.OpenBatches;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

@@ -9,6 +9,8 @@ import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.packed.OpenBatch;
+import io.apogeemq.store.packed.OpenBatches;
 import io.apogeemq.store.queue.ConsumeQueue;
 import java.nio.ByteBuffer;
 import java.util.Optional;

@@ -143,12 +143,12 @@ public final class QueryMessageProcessor {
                 .orElse(true);
     }
 
-    /** What to add when nothing is found, as the index does not have the keys within packed batches. */
+    /** What to add when nothing is found. */
     public static String limitOf(MessageReads store, String topic) {
-        return store.isPacked(topic)
-                ? "; the topic has queue.type=BatchCQ, so only messages that were sent alone can be found by key or id:"
-                        + " find the others by offset, offset id or time"
-                : "";
+        return store.layoutOf(topic)
+                .limitOfIndex()
+                .map(it -> "; the topic " + it + ": find the others by offset, offset id or time")
+                .orElse("");
     }
 
     private RemotingCommand answer(

@@ -8,7 +8,6 @@ import io.apogeemq.client.admin.NotFoundException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.RecordFormatException;
-import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.console.roster.Answers;
 import io.apogeemq.console.roster.Lineup;
@@ -172,21 +171,22 @@ public final class MessageFinder {
                 answers.problems());
     }
 
-    /** The problems of a search by key or id, and what it misses if the topic is packed. */
+    /** The problems of a search by key or id, and what it misses in this topic. */
     List<String> withLimitOfIndex(List<String> problems, String topic) {
-        if (topic.isEmpty() || !isPacked(topic)) {
+        if (topic.isEmpty()) {
             return problems;
         }
         List<String> all = new ArrayList<>(problems);
-        all.add(
-                "topic '"
-                        + topic
-                        + "' is packed (queue.type=BatchCQ), so a key or id finds only messages that were sent alone;"
-                        + " search the topic with SQL92 instead: KEYS = '...' or UNIQ_KEY = '...'");
+        limitOfIndex(topic)
+                .ifPresent(
+                        it ->
+                                all.add(
+                                        "topic '%s' %s; search the topic with SQL92 instead: KEYS = '...' or UNIQ_KEY = '...'"
+                                                .formatted(topic, it)));
         return all;
     }
 
-    private boolean isPacked(String topic) {
+    private Optional<String> limitOfIndex(String topic) {
         try {
             return roster
                     .of(topic)
@@ -194,9 +194,11 @@ public final class MessageFinder {
                     .values()
                     .stream()
                     .flatMap(Optional::stream)
-                    .anyMatch(TopicConfig::isPacked);
+                    .flatMap(it -> it.layout().limitOfIndex().stream())
+                    .findAny();
         } catch (MqException | HttpError e) {
-            return false; // the search has its result, and has reported the brokers that fail
+            // The search has its result, and has reported the brokers that fail.
+            return Optional.empty();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.apogeemq.remoting.protocol.pull;
 
+import io.apogeemq.common.topic.QueueLayout;
+
 /**
  * The bits of {@link PullMessageRequestHeader#sysFlag}.
  *
@@ -30,5 +32,10 @@ public final class PullSysFlag {
     /** Whether the bit is set. */
     public static boolean has(int sysFlag, int bit) {
         return (sysFlag & bit) != 0;
+    }
+
+    /** Whether a consumer with these flags gets whole batches from a topic of this layout. */
+    public static boolean takesBatches(int sysFlag, QueueLayout layout) {
+        return layout == QueueLayout.PACKED && has(sysFlag, PACKED);
     }
 }

@@ -1,4 +1,4 @@
-package io.apogeemq.store.read;
+package io.apogeemq.store.packed;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threads: any; no batch is opened under the lock.
  */
-final class OpenBatches {
+public final class OpenBatches {
     private static final Logger log = LoggerFactory.getLogger(OpenBatches.class);
     private static final long MAX_BYTES = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 32);
 
@@ -29,7 +29,7 @@ final class OpenBatches {
             new LinkedHashMap<>(64, 0.75f, true); // guarded by this
     private long bytes; // guarded by this
 
-    synchronized Optional<OpenBatch> find(long physicalOffset) {
+    public synchronized Optional<OpenBatch> find(long physicalOffset) {
         return Optional.ofNullable(recent.get(physicalOffset));
     }
 
@@ -39,7 +39,7 @@ final class OpenBatches {
      *
      * @param record the bytes of the record that the scanner has just parsed
      */
-    Optional<OpenBatch> open(ByteBuffer record, RecordScanner scanner) {
+    public Optional<OpenBatch> open(ByteBuffer record, RecordScanner scanner) {
         if (!scanner.isInnerBatch() || !SysFlag.needsUnwrap(scanner.sysFlag())) {
             return Optional.empty();
         }

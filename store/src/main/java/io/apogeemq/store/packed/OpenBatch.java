@@ -1,4 +1,4 @@
-package io.apogeemq.store.read;
+package io.apogeemq.store.packed;
 
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.message.BatchProperties;
@@ -25,7 +25,7 @@ import java.util.List;
  *
  * <p>Threads: immutable.
  */
-final class OpenBatch {
+public final class OpenBatch {
     private static final int BODY = 20; // in a message of a batch
     private static final int FLAG = 12;
     private static final byte[] TAGS = ascii(PropertyKeys.TAGS);
@@ -46,7 +46,7 @@ final class OpenBatch {
      * @param record the bytes of the record that the scanner has just parsed
      * @throws RecordFormatException if the body is not a batch of as many messages as the record says
      */
-    OpenBatch(ByteBuffer record, RecordScanner scanner) {
+    public OpenBatch(ByteBuffer record, RecordScanner scanner) {
         int sysFlag = scanner.sysFlag();
         topic = scanner.topic();
         queueId = scanner.queueId();
@@ -96,36 +96,36 @@ final class OpenBatch {
         return all.build().encodeToBytes();
     }
 
-    long physicalOffset() {
+    public long physicalOffset() {
         return physicalOffset;
     }
 
-    long queueOffset() {
+    public long queueOffset() {
         return queueOffset;
     }
 
-    int count() {
+    public int count() {
         return starts.length - 1;
     }
 
-    int memoryBytes() {
+    public int memoryBytes() {
         return messages.capacity() + starts.length * Integer.BYTES + inherited.length + 1024;
     }
 
-    boolean holds(ConsumeQueue queue, long offset) {
+    public boolean holds(ConsumeQueue queue, long offset) {
         return queueId == queue.queueId()
                 && offset >= queueOffset
                 && offset < queueOffset + count()
                 && topic.equals(queue.topic());
     }
 
-    boolean isOf(RecordScanner record) {
+    public boolean isOf(RecordScanner record) {
         return queueId == record.queueId()
                 && queueOffset == record.queueOffset()
                 && record.hasTopic(topic);
     }
 
-    long tagHash(int index) {
+    public long tagHash(int index) {
         int from = propertiesAt(index);
         long found = PropertyScanner.find(messages.array(), from, starts[index + 1] - from, TAGS);
         return found == PropertyScanner.NOT_FOUND
@@ -136,7 +136,7 @@ final class OpenBatch {
                         PropertyScanner.length(found));
     }
 
-    byte[] properties(int index) {
+    public byte[] properties(int index) {
         byte[] text = messages.array();
         int end = starts[index + 1];
         int from = propertiesAt(index);
@@ -152,7 +152,7 @@ final class OpenBatch {
     }
 
     /** The record of a message. */
-    byte[] record(int index, byte[] properties) {
+    public byte[] record(int index, byte[] properties) {
         int body = bodyBytes(index);
         int bodyAt = starts[index] + BODY;
         int size = header.length + body + encodedTopic.length + Short.BYTES + properties.length;
