@@ -250,7 +250,7 @@ public final class Replication implements AutoCloseable {
         }
         boolean isEqual =
                 marks.isEmpty()
-                        ? header.logEnd() == mine.firstOffset()
+                        ? mine.hasNoRecordBelow(header.logEnd())
                         : mine.continues(marks.get(0), header.logEnd());
         long ticket =
                 isEqual && header.isAtEnd()

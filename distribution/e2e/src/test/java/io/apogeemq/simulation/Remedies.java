@@ -53,7 +53,8 @@ final class Remedies {
 
     /** Returns when all servers follow one master, which takes messages of all topics. */
     void heal() {
-        long deadline = time.now() + PATIENCE;
+        long deadline = time.now() + 2 * PATIENCE; // a standby and its slave wait in turn
+
         long since = time.now();
         String last = "";
         for (Optional<Trouble> found = trouble(); found.isPresent(); found = trouble()) {

@@ -12,6 +12,7 @@ import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.simulation.Deployment.Plan;
 import io.apogeemq.simulation.Deployment.Topic;
 import io.apogeemq.store.crash.SimulatedDisk;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -320,6 +321,39 @@ class ScriptedMishapsTest {
                     } else {
                         master.kill(0);
                     }
+                });
+    }
+
+    @Test
+    void aNewSlavePassesSeveralFilesWithoutAnIntactRecord() {
+        MishapScenario.play(
+                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    long second = it.fillLog(2);
+                    it.fillLog(4);
+                    it.mishaps.damage(
+                            it.deployment.master(),
+                            DamagedLogs.Kind.SHORTENED_FILE,
+                            0,
+                            1,
+                            Timeline.SECOND);
+                    it.mishaps.damage(it.deployment.master(), LOST_FILE, second, 0, 0);
+                    it.remedies.empty(it.deployment.active().slaves().get(0));
+                });
+    }
+
+    @Test
+    void aCorrectionOfTheClockThatOvershootsMakesNothingExpireAtTheNextMaster() {
+        MishapScenario.play(
+                new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
+                    for (Duration error :
+                            List.of(Duration.ofDays(730), Duration.ofHours(-8), Duration.ZERO)) {
+                        it.deployment.master().setClockError(error);
+                        it.pass(1);
+                    }
+                    it.deployment.active().promoteSlave();
                 });
     }
 }

@@ -217,4 +217,13 @@ public final class ReplicaLog {
     public boolean continues(RecordMark last, long end) {
         return end <= commitLog.writtenOffset() && lastRecord(end).equals(Optional.of(last));
     }
+
+    /** Whether another log without an intact record can go on at its end: this one begins there, or has only lost files before. */
+    public boolean hasNoRecordBelow(long end) {
+        return end == firstOffset()
+                || (end > firstOffset()
+                        && end <= writtenOffset()
+                        && end % fileBytes() == 0
+                        && lastRecord(end).isEmpty());
+    }
 }

@@ -30,6 +30,9 @@ public final class Timeline {
     /** A clock that is years behind may be corrected in several steps. */
     private static final long ALWAYS_UNDOES_MILLIS = Duration.ofDays(1).toMillis();
 
+    /** A step back may overshoot, as by a time zone. A step forward of this size within this time mends that. */
+    private static final long OVERSHOOT_MILLIS = Duration.ofMinutes(30).toMillis();
+
     /**
      * @param physicalOffset of the first record after the step
      * @param beforeMillis store time of the record before it
@@ -74,7 +77,9 @@ public final class Timeline {
     private void undoStepsBefore(int forward) {
         long left = steps.get(forward).jumpMillis;
         for (int back = forward - 1; back >= 0 && left > 0; back--) {
-            if (left >= leastToUndo(back)) {
+            if (left >= leastToUndo(back)
+                    || (back == forward - 1
+                            && mendsOvershoot(back, steps.get(forward).beforeMillis, left))) {
                 // A step back during a stop was larger than the log shows.
                 long shift = Math.min(left, 2 * owed[back]);
                 for (int stretch = back + 1; stretch <= forward; stretch++) {
@@ -85,6 +90,13 @@ public final class Timeline {
                 left -= undone;
             }
         }
+    }
+
+    private boolean mendsOvershoot(int step, long beforeMillis, long jumpMillis) {
+        return jumpMillis >= OVERSHOOT_MILLIS
+                && step >= 0
+                && owed[step] > 0
+                && beforeMillis - steps.get(step).afterMillis < OVERSHOOT_MILLIS;
     }
 
     private long leastToUndo(int step) {
@@ -102,7 +114,9 @@ public final class Timeline {
             long physicalOffset, long beforeMillis, long afterMillis, long passedMillis) {
         long jump = afterMillis - beforeMillis - passedMillis;
         boolean isBack = afterMillis < beforeMillis || jump < -CommitLog.SMOOTHED_MILLIS;
-        boolean isForward = jump >= leastForwardMillis && !hasStepAfter(physicalOffset);
+        boolean isForward =
+                (jump >= leastForwardMillis || mendsOvershoot(steps.size() - 1, beforeMillis, jump))
+                        && !hasStepAfter(physicalOffset);
         if (!(isBack || isForward) || hasStepBetween(physicalOffset - 1, physicalOffset)) {
             return this;
         }
