@@ -24,6 +24,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetBody;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.admin.SkipMessageRequestHeader;
+import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.lag.CloneGroupOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.lag.OffsetMove;
 import io.apogeemq.remoting.protocol.lag.OffsetMoves;
@@ -32,6 +33,7 @@ import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.TimeBoundary;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -272,7 +274,7 @@ public final class OffsetReset {
                                             .pulling(plan.group(), requireTopic(topic), reply));
         }
         confirmations.requireReplicas();
-        journal.change(() -> entriesFor(plan, ifAt));
+        journal.read(() -> move(plan, ifAt));
         if (ifAt != ANYWHERE) {
             plan.moves().forEach(move -> tellPushConsumers(plan.group(), move));
         }
@@ -285,7 +287,7 @@ public final class OffsetReset {
         Confirmations.answer(confirmations.confirm(), reply, answer);
     }
 
-    private List<StateEntry> entriesFor(ResetPlan plan, long ifAt) {
+    private boolean move(ResetPlan plan, long ifAt) {
         // Planning reads the disk, outside the lock: either may have been deleted since.
         requireGroup(plan.group());
         plan.targets().keySet().forEach(this::requireTopic);
@@ -293,12 +295,23 @@ public final class OffsetReset {
             plan.moves().forEach(move -> requireAt(plan.group(), move, ifAt));
         }
         List<StateEntry> entries = new ArrayList<>();
+        Map<Reader, List<CopyRange>> finished = new HashMap<>();
         for (var topic : plan.targets().entrySet()) {
             Reader reader = progress.of(plan.group(), topic.getKey());
             Map<Integer, Long> targets = topic.getValue();
-            entries.addAll(ifAt == ANYWHERE ? reader.moveTo(targets) : reader.skipTo(targets));
+            // A skip frees what the stuck consumer holds, but repeats nothing that is finished.
+            if (ifAt != ANYWHERE) {
+                finished.put(
+                        reader,
+                        targets.keySet().stream()
+                                .flatMap(id -> reader.finished(id).stream())
+                                .toList());
+            }
+            entries.addAll(reader.moveTo(targets));
         }
-        return entries;
+        boolean hasMoved = journal.change(() -> entries);
+        finished.forEach(Reader::finish);
+        return hasMoved;
     }
 
     /** A consumer that is stuck fills its buffer and stops pulling, so no answer to a pull would reach it. */

@@ -38,11 +38,6 @@ public interface Reader {
      */
     List<StateEntry> moveTo(Map<Integer, Long> targets);
 
-    /** Like {@link #moveTo}, but forwards only. What is finished beyond the targets stays so. */
-    default List<StateEntry> skipTo(Map<Integer, Long> targets) {
-        return moveTo(targets);
-    }
-
     /** What the group has finished beyond its committed offset, in ascending order. */
     default List<CopyRange> finished(int queueId) {
         return List.of();

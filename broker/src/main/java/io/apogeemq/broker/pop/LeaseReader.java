@@ -3,11 +3,8 @@ package io.apogeemq.broker.pop;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.offset.OffsetReader;
 import io.apogeemq.broker.offset.QueueStanding;
-import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** A group that may pop: beyond its committed offsets, the leases tell what it has finished. */
 final class LeaseReader extends OffsetReader {
@@ -28,17 +25,6 @@ final class LeaseReader extends OffsetReader {
     @Override
     public boolean isPopping() {
         return pops.isPopping(group, topic);
-    }
-
-    @Override
-    public List<StateEntry> skipTo(Map<Integer, Long> targets) {
-        List<CopyRange> passed = new ArrayList<>();
-        targets.forEach((queueId, offset) -> passed.add(new CopyRange(queueId, 0, offset)));
-        if (!passed.stream().map(it -> standing(it.queueId())).allMatch(this::isAtLease)) {
-            return moveTo(targets);
-        }
-        finish(passed);
-        return List.of();
     }
 
     private boolean isAtLease(QueueStanding at) {

@@ -136,7 +136,7 @@ class ProgressTest extends TwoBrokerFixture {
 
         admin("skipMessage -g P -t Orders -b a -i 0 -o 0");
 
-        assertEquals(List.of(60L), popAll("a", 1));
+        assertEquals(List.of(20L, 40L, 60L), popAll("a", 3));
         assertEquals(20, cluster.offsets("a", "P", "Orders").get(0));
     }
 
