@@ -26,8 +26,7 @@ final class ConnectionPool {
     private final EventLoops loops;
     private final EventLoopGroup threads;
     private final RequestReceiver receiver;
-    private final ConcurrentMap<String, CompletableFuture<ChannelConnection>> byAddress =
-            new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, Opening> byAddress = new ConcurrentHashMap<>();
     private final TlsClient tls; // null: plaintext
     private final boolean ownsTls;
     private volatile boolean closed;
@@ -63,13 +62,15 @@ final class ConnectionPool {
     }
 
     /** The open connection to the address, or one that is being opened. */
-    CompletableFuture<ChannelConnection> get(String address) {
-        CompletableFuture<ChannelConnection> known = byAddress.get(address);
+    Opening get(String address) {
+        Opening known = byAddress.get(address);
         if (known != null && isUsable(known)) {
             return known;
         }
         if (closed) {
-            return CompletableFuture.failedFuture(new RemotingException.Closed(address));
+            var refused = new Opening();
+            refused.completeExceptionally(new RemotingException.Closed(address));
+            return refused;
         }
         return byAddress.compute(
                 address,
@@ -78,8 +79,8 @@ final class ConnectionPool {
 
     /** The open connection, or null. */
     ChannelConnection openConnection(String address) {
-        CompletableFuture<ChannelConnection> known = byAddress.get(address);
-        if (known == null || !known.isDone() || known.isCompletedExceptionally()) {
+        Opening known = byAddress.get(address);
+        if (known == null || !known.isDrained() || known.isCompletedExceptionally()) {
             return null;
         }
         ChannelConnection connection = known.join();
@@ -105,16 +106,16 @@ final class ConnectionPool {
         }
     }
 
-    private static boolean isUsable(CompletableFuture<ChannelConnection> connection) {
+    private static boolean isUsable(Opening connection) {
         if (!connection.isDone()) {
             return true;
         }
         return !connection.isCompletedExceptionally() && connection.join().isOpen();
     }
 
-    private CompletableFuture<ChannelConnection> open(String address) {
+    private Opening open(String address) {
         HostAndPort peer = HostAndPort.parse(address);
-        CompletableFuture<ChannelConnection> opened = new CompletableFuture<>();
+        Opening opened = new Opening();
         peer.resolve()
                 .thenCompose(resolved -> tls == null ? plain(resolved) : secure(peer, resolved))
                 .whenComplete(
@@ -169,8 +170,7 @@ final class ConnectionPool {
         return connected;
     }
 
-    private void hand(
-            String address, Channel channel, CompletableFuture<ChannelConnection> opened) {
+    private void hand(String address, Channel channel, Opening opened) {
         ChannelConnection connection = channel.pipeline().get(ChannelConnection.class);
         if (connection == null && tls != null) {
             opened.completeExceptionally(

@@ -126,7 +126,7 @@ public final class RemotingClient implements Caller {
         }
         connections
                 .get(address)
-                .whenComplete(
+                .inTurn(
                         (connection, failure) -> {
                             if (failure != null) {
                                 request.release();
@@ -150,11 +150,11 @@ public final class RemotingClient implements Caller {
     private CompletableFuture<RemotingCommand> connectAndCall(
             String address, RemotingCommand request, long deadline) {
         CompletableFuture<RemotingCommand> response = new CompletableFuture<>();
-        CompletableFuture<ChannelConnection> opening = connections.get(address);
+        Opening opening = connections.get(address);
         if (!opening.isDone()) {
             timeOutAt(deadline, address, request, response);
         }
-        opening.whenComplete(
+        opening.inTurn(
                 (connection, failure) -> {
                     if (failure != null) {
                         request.release();

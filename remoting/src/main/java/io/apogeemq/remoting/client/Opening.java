@@ -1,0 +1,49 @@
+package io.apogeemq.remoting.client;
+
+import io.apogeemq.remoting.transport.ChannelConnection;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+
+/**
+ * A connection that is being opened, and the requests that wait for it. They leave in the order in which they came,
+ * whereas the callbacks of a future run in reverse.
+ *
+ * <p>Threads: safe for any thread.
+ */
+final class Opening extends CompletableFuture<ChannelConnection> {
+    private final Queue<BiConsumer<ChannelConnection, Throwable>> waiting = new ArrayDeque<>(1);
+    private volatile boolean isDrained; // both are written under this lock
+
+    Opening() {
+        whenComplete((connection, failure) -> drain());
+    }
+
+    /** Like {@link #whenComplete}, but behind the earlier callers. */
+    void inTurn(BiConsumer<ChannelConnection, Throwable> use) {
+        synchronized (this) {
+            if (!isDrained) {
+                waiting.add(use);
+                return;
+            }
+        }
+        whenComplete(use);
+    }
+
+    /** Whether a request would overtake none. */
+    boolean isDrained() {
+        return isDrained;
+    }
+
+    private void drain() {
+        for (var use = next(); use != null; use = next()) {
+            whenComplete(use);
+        }
+    }
+
+    private synchronized BiConsumer<ChannelConnection, Throwable> next() {
+        isDrained = waiting.isEmpty();
+        return waiting.poll();
+    }
+}
