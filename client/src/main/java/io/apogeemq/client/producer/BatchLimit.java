@@ -26,6 +26,10 @@ final class BatchLimit {
         this.clock = clock;
     }
 
+    boolean allowsBatches() {
+        return messages > 1;
+    }
+
     /** Creates a batch with this first message. */
     SendBatch open(PendingSend first, int maxMessages, int expectedBytes) {
         Learned less = learned;

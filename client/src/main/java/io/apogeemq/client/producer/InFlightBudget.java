@@ -42,6 +42,11 @@ final class InFlightBudget {
         }
     }
 
+    /** Reserves room beyond the limits. */
+    void takeAnyway(long size) {
+        release(-1, -size);
+    }
+
     /** Reserves room, waiting up to the timeout; false if there is none. */
     boolean take(long size, long waitNanos) throws InterruptedException {
         lock.lockInterruptibly();

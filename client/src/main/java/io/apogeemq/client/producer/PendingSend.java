@@ -23,8 +23,11 @@ final class PendingSend extends CompletableFuture<SendReceipt> {
     private final byte[] body;
     private final int sysFlag;
     private final int plainBytes;
+    private final boolean fitsIntoBatch;
     private final long timeoutNanos;
     private final long deadlineNanos;
+    private OutgoingMessage batch; // of the application; null: one message
+    private boolean isOneway;
     private volatile int settled; // 1: yes
 
     /**
@@ -42,8 +45,40 @@ final class PendingSend extends CompletableFuture<SendReceipt> {
         this.body = body;
         this.sysFlag = sysFlag;
         this.plainBytes = message.body().length;
+        this.fitsIntoBatch = MessageChecks.fitsIntoBatch(message);
         this.timeoutNanos = timeoutNanos;
         this.deadlineNanos = beganNanos + timeoutNanos;
+    }
+
+    /** A batch that the application has made. */
+    PendingSend(OutgoingMessage batch, long beganNanos, long timeoutNanos) {
+        this(
+                batch.message(),
+                batch.ids().get(0),
+                batch.message().body(),
+                0,
+                beganNanos,
+                timeoutNanos);
+        this.batch = batch;
+    }
+
+    /** Makes it complete, with null, when its request is written. Call before it is shared. */
+    void markOneway() {
+        isOneway = true;
+    }
+
+    boolean isOneway() {
+        return isOneway;
+    }
+
+    /** Whether it may share its request with others. */
+    boolean fitsIntoBatch() {
+        return fitsIntoBatch && batch == null && !isOneway;
+    }
+
+    /** The content of a request of its own. */
+    OutgoingMessage alone() {
+        return batch != null ? batch : OutgoingMessage.single(this);
     }
 
     Message message() {
@@ -60,7 +95,7 @@ final class PendingSend extends CompletableFuture<SendReceipt> {
 
     /** The room that it takes. The io thread reads it here, since the message is not in its cache. */
     int plainBytes() {
-        return plainBytes;
+        return batch != null ? batch.bodyBytes() : plainBytes;
     }
 
     int sysFlag() {

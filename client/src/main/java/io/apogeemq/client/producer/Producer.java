@@ -8,6 +8,7 @@ import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.ClientException;
+import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.client.trace.TraceRecord;
 import io.apogeemq.common.access.Credentials;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -58,9 +60,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Batches and order.</b> Messages that are sent while earlier ones are under way leave together
  * when these are stored; on an idle connection a message leaves at once. What one thread sends to a
- * selected queue is stored in that order, also if attempts fail. A message whose send fails is left
- * out: for strict order, wait for each receipt. Delayed and transactional messages, requests, and
- * batches of the application go on their own and may overtake.
+ * selected queue, a lite topic or a message group is stored in that order, also if attempts fail. A
+ * message whose send fails is left out: for strict order, wait for each receipt. Requests may overtake,
+ * and a delayed or transactional message enters its queue when it is due or committed.
  *
  * <p><b>Slow brokers</b> are avoided for some seconds if there are others; disable {@link
  * Builder#avoidSlowBrokers} if an even load matters more than latency.
@@ -188,7 +190,9 @@ public final class Producer implements AutoCloseable {
         long began = connections.clock().nanoTime();
         awaitRoom(message.topic(), message.bodyBytes(), timeout);
         return await(
-                sender.startAlone(message, options, began),
+                sender.start(
+                        new PendingSend(message, began, timeout.toNanos()),
+                        QueueChoice.of(batch, options)),
                 "send to topic '" + message.topic() + "'",
                 timeout);
     }
@@ -235,7 +239,10 @@ public final class Producer implements AutoCloseable {
             requireOpen();
             OutgoingMessage message = prepare(batch);
             takeRoom(message.bodyBytes());
-            return sender.startAlone(message, options, connections.clock().nanoTime());
+            long began = connections.clock().nanoTime();
+            return sender.start(
+                    new PendingSend(message, began, timeout(options).toNanos()),
+                    QueueChoice.of(batch, options));
         } catch (ClientException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -272,14 +279,14 @@ public final class Producer implements AutoCloseable {
 
     /**
      * Sends without an acknowledgement: fast, but messages may be lost silently. Waits for the
-     * route on first use of a topic.
+     * route on first use of a topic. A message with an order leaves behind the earlier ones, and so needs room.
      */
     public void sendOneway(Message message) {
         sendOneway(message, SendOptions.DEFAULT);
     }
 
     /**
-     * As {@link #sendOneway(Message)}, with options; the timeout only applies to the route lookup.
+     * As {@link #sendOneway(Message)}, with options; the timeout applies until it is written.
      */
     public void sendOneway(Message message, SendOptions options) {
         requireNonNull(message, "message");
@@ -294,15 +301,45 @@ public final class Producer implements AutoCloseable {
     private void writeOneway(Message message, SendOptions options) {
         requireOpen();
         check(message);
-        OutgoingMessage outgoing =
-                OutgoingMessage.single(
-                        OutgoingMessage.prepare(message, uniqueKeys, config.compression(), 0, 0));
         TopicRoute route =
                 connections
                         .routes()
                         .cachedForSending(message.topic())
                         .orElseGet(() -> awaitRoute(message.topic(), timeout(options)));
-        OnewaySend.send(connections, sender, outgoing, route, options.selector());
+        if (route.publishQueues().isEmpty()) {
+            connections.routes().refreshForSending(message.topic());
+            throw NoRouteException.noUsableBroker(message.topic(), route.whyNotWritable());
+        }
+        Optional<QueueChoice> choice = QueueChoice.of(message, options);
+        if (choice.isEmpty()) {
+            sender.budget().takeAnyway(message.body().length); // it waits for nothing
+        } else if (connections.isOwnThread()) {
+            takeRoom(message.body().length);
+        } else {
+            awaitRoom(message.topic(), message.body().length, timeout(options));
+        }
+        PendingSend send = sender.prepare(message, options, connections.clock().nanoTime());
+        send.markOneway();
+        try {
+            sender.start(send, choice).getNow(null);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    /**
+     * Sends what lingers, and waits until every earlier send has succeeded or failed. Its future tells which.
+     * Sends that begin meanwhile are not awaited.
+     */
+    public void flush() {
+        requireMayWait("flush");
+        try {
+            sender.flush().get(); // each send has a timeout
+        } catch (ExecutionException e) {
+            throw toThrow(e.getCause(), "flush");
+        } catch (InterruptedException e) {
+            throw interrupted("flush", e);
+        }
     }
 
     /**
@@ -316,12 +353,12 @@ public final class Producer implements AutoCloseable {
         return await(
                 requestAsync(message, timeout),
                 "request to topic '" + message.topic() + "'",
-                timeout);
+                timeout(SendOptions.DEFAULT.withTimeout(timeout)));
     }
 
     /** Sends a request without waiting; the future completes with the reply. */
     public CompletableFuture<Message> requestAsync(Message message, Duration timeout) {
-        return requests.request(message, timeout);
+        return requests.request(message, timeout(SendOptions.DEFAULT.withTimeout(timeout)));
     }
 
     /**
@@ -384,7 +421,7 @@ public final class Producer implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        sender.startClosing();
+        sender.hurry();
         if (!sender.budget().awaitEmpty(config.sendTimeout().toMillis())) {
             log.warn("producer closed while sends were unanswered group={}", config.group());
         }
@@ -472,7 +509,7 @@ public final class Producer implements AutoCloseable {
     }
 
     private Duration timeout(SendOptions options) {
-        return options.timeout().orElse(config.sendTimeout());
+        return options.timeoutOr(config.sendTimeout());
     }
 
     private void requireOpen() {

@@ -75,7 +75,6 @@ final class RequestReply {
 
     /** Sends a request. The future completes with the reply, or fails after the timeout. */
     CompletableFuture<Message> request(Message message, Duration timeout) {
-        SendOptions.DEFAULT.withTimeout(timeout); // throws unless it is positive
         int bytes = message.body().length;
         if (!waiting.tryTake(bytes)) {
             return CompletableFuture.failedFuture(waiting.busy());

@@ -5,12 +5,10 @@ import io.apogeemq.client.connection.RouteCache;
 import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.FailedAttempt;
-import io.apogeemq.client.error.InvalidMessageException;
 import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.common.error.ErrorCategory;
-import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -34,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * the timeout if that can help.
  *
  * <p>Retries follow connection failures, timeouts, and refusals that other brokers may not repeat
- * (17, 14, 1, 2, 16, 204, 205, 1500). With a selector, all attempts go to the selected queue to
+ * (17, 14, 1, 2, 16, 204, 205, 1500). If its queue was chosen, all attempts go there to
  * keep the order. There is a delay between attempts to the same address. If other brokers remain,
  * an attempt gets half of the remaining time, so that a dead broker doesn't use up all of it.
  *
@@ -62,7 +60,7 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
 
     private final Sender sender;
     private final OutgoingMessage message;
-    private final Optional<QueueSelector> selector;
+    private final boolean keepsQueue;
     private final long timeoutNanos;
     private final long deadlineNanos;
     private final Listener whenDone;
@@ -83,20 +81,19 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
     SendAttempt(
             Sender sender,
             OutgoingMessage message,
-            Optional<QueueSelector> selector,
+            boolean keepsQueue,
             long timeoutNanos,
             long deadlineNanos,
             Listener whenDone) {
         this.sender = sender;
         this.message = message;
-        this.selector = selector;
+        this.keepsQueue = keepsQueue;
         this.timeoutNanos = timeoutNanos;
         this.deadlineNanos = deadlineNanos;
         this.whenDone = whenDone;
     }
 
-    /** Starts the send without blocking. */
-    void start() {
+    private void start() {
         Optional<TopicRoute> known = routes().cachedForSending(message.topic());
         if (known.isPresent()) {
             tryOnce(known.get());
@@ -154,15 +151,11 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
             triedNanos = sender.clock().nanoTime();
             tries += isStaying ? 0 : 1;
             if (address.isEmpty()) {
-                goOn(
-                        NoRouteException.noUsableBroker(
-                                message.topic(),
-                                "broker '" + queue.brokerName() + "' has no master address now"),
-                        true);
+                goOn(Sender.noMaster(queue), true);
                 return;
             }
             sender.call(address, request(), attemptTime(route)).whenComplete(this);
-        } catch (Throwable t) { // the boundary to the application's queue selector
+        } catch (Throwable t) { // its line waits for the outcome
             fail(t);
         }
     }
@@ -187,41 +180,16 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
             tryWhenKnown(routes().refreshForSending(message.topic()));
             return false;
         }
-        if (queue == null && selector.isPresent()) {
-            // A lite topic waits for its broker's next master: at another broker it would lose its
-            // order.
-            queue =
-                    selected(
-                            selector.get(),
-                            selector.get() == LiteQueue.SELECTOR ? route.writeQueues() : queues,
-                            message.message());
-        } else if (queue == null || (selector.isEmpty() && tries > 0)) {
+        if (queue == null || (!keepsQueue && tries > 0)) {
             queue = sender.rotation().take(queues, queue == null ? "" : queue.brokerName());
         }
         return true;
     }
 
-    /** Calls the selector and validates its result. */
-    static MessageQueue selected(
-            QueueSelector selector, List<MessageQueue> queues, Message message) {
-        MessageQueue chosen = selector.select(queues, message);
-        if (chosen == null || !queues.contains(chosen)) {
-            throw new InvalidMessageException(
-                    "queue selector chose '"
-                            + chosen
-                            + "', which is none of the "
-                            + queues.size()
-                            + " queues of topic '"
-                            + message.topic()
-                            + "' for sending; it must return one of the given queues");
-        }
-        return chosen;
-    }
-
     /** How much longer the send may stay with its broker name. */
     private long stayNanos(TopicRoute route) {
         boolean canLeave =
-                selector.isEmpty()
+                !keepsQueue
                         && tries <= sender.maxRetries()
                         && route.publishQueues().stream()
                                 .anyMatch(it -> !it.brokerName().equals(queue.brokerName()));
@@ -234,7 +202,7 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
             return Duration.ofNanos(Math.max(0, Math.min(half, stayNanos(route))));
         }
         long left = leftNanos();
-        boolean isLast = tries > sender.maxRetries() || selector.isPresent();
+        boolean isLast = tries > sender.maxRetries() || keepsQueue;
         boolean elsewhere = route.publishBrokers() > 1;
         return Duration.ofNanos(isLast || !elsewhere ? left : left / 2);
     }
@@ -360,7 +328,7 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
      */
     private void tryAgain() {
         TopicRoute route = routes().cachedForSending(message.topic()).orElse(null);
-        if (route != null && selector.isEmpty() && route.publishBrokers() > 1) {
+        if (route != null && !keepsQueue && route.publishBrokers() > 1) {
             tryOnce(route);
             return;
         }

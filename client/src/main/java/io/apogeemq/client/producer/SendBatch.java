@@ -37,12 +37,13 @@ final class SendBatch {
         this.maxBytes = maxBytes;
         this.expectedBytes = expectedBytes;
         this.latest = first;
+        this.closed = !first.fitsIntoBatch();
         sends.add(first);
     }
 
     /** Adds a message, or closes the batch if it doesn't fit. */
     boolean add(PendingSend send) {
-        if (closed || !hasRoomFor(send)) {
+        if (closed || !send.fitsIntoBatch() || !hasRoomFor(send)) {
             closed = true;
             return false;
         }
@@ -73,9 +74,7 @@ final class SendBatch {
 
     /** The request's content. */
     OutgoingMessage outgoing() {
-        return encoder == null
-                ? OutgoingMessage.single(first())
-                : OutgoingMessage.batch(sends, encoder);
+        return encoder == null ? first().alone() : OutgoingMessage.batch(sends, encoder);
     }
 
     /** Splits a refused batch, to find out which message or size was the reason. */

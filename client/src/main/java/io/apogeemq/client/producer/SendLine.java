@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -45,13 +47,13 @@ final class SendLine {
     private final Sender sender;
     private final String topic;
     private final Optional<MessageQueue> selected;
-    private final Optional<QueueSelector> selector; // of the selected queue
     private final BatchLimit limit;
     private final long lingerNanos;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<SendBatch> waiting = new ArrayDeque<>(); // guarded by lock
     private final List<SendBatch> underWay = new ArrayList<>(); // guarded by lock
+    private final Set<SendBatch> unfinished = ConcurrentHashMap.newKeySet(); // that have left
     private final QueueSpread spread = new QueueSpread(); // guarded by lock
     private boolean starting; // guarded by lock; a thread is starting requests
     private int brokers = 1; // guarded by lock; with queues to send to
@@ -67,7 +69,6 @@ final class SendLine {
         this.sender = sender;
         this.topic = topic;
         this.selected = selected;
-        this.selector = selected.map(queue -> (queues, message) -> queue);
         this.limit = limit;
         this.lingerNanos = sender.linger().toNanos();
     }
@@ -95,6 +96,25 @@ final class SendLine {
             lock.unlock();
         }
         startFrom(leaving);
+    }
+
+    /** Sends a message at once that gains neither an order nor a batch by waiting. */
+    void pass(PendingSend send) {
+        SendBatch alone = limit.open(send, 1, 0);
+        alone.setQueue(selected.orElse(null));
+        unfinished.add(alone);
+        start(alone);
+    }
+
+    /** Adds the messages whose futures may not be complete. */
+    void collect(List<PendingSend> open) {
+        lock.lock();
+        try {
+            waiting.forEach(batch -> open.addAll(batch.sends()));
+            unfinished.forEach(batch -> open.addAll(batch.sends()));
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** How many messages one queue may get in the next batch. Call with the lock. */
@@ -143,6 +163,7 @@ final class SendLine {
                 batch.setQueue(selected.isPresent() ? selected.get() : nextQueue(batch));
                 expectedBytes = Math.max(FIRST_EXPECTED_BYTES, batch.bytes() + batch.bytes() / 4);
                 underWay.add(batch);
+                unfinished.add(batch);
                 return batch;
             }
         }
@@ -160,7 +181,7 @@ final class SendLine {
     }
 
     private boolean lingers(SendBatch batch) {
-        if (lingerNanos == 0 || batch.isClosed() || sender.isClosing()) {
+        if (lingerNanos == 0 || batch.isClosed() || sender.isHurried()) {
             return false;
         }
         PendingSend first = batch.first();
@@ -201,13 +222,17 @@ final class SendLine {
             done(batch, null, List.of(), sender.closedError());
             return;
         }
+        if (batch.first().isOneway()) {
+            done(batch, null, List.of(), writeOneway(batch));
+            return;
+        }
         SendAttempt attempt;
         try {
             attempt =
                     new SendAttempt(
                             sender,
                             batch.outgoing(),
-                            selector,
+                            selected.isPresent(),
                             batch.latest().timeoutNanos(),
                             batch.latest().deadlineNanos(),
                             (receipt, places, failure) -> done(batch, receipt, places, failure));
@@ -216,6 +241,16 @@ final class SendLine {
             return;
         }
         attempt.startAt(batch.queue());
+    }
+
+    /** Returns the failure, or null. */
+    private Throwable writeOneway(SendBatch batch) {
+        try {
+            sender.oneway(batch.outgoing(), Optional.ofNullable(batch.queue()));
+            return null;
+        } catch (Throwable t) { // the line goes on
+            return t;
+        }
     }
 
     /** Starts the next request before the futures complete, whose callbacks may take long. */
@@ -235,6 +270,7 @@ final class SendLine {
                 List<SendBatch> halves = batch.halves();
                 waiting.addFirst(halves.get(1));
                 waiting.addFirst(halves.get(0));
+                unfinished.remove(batch);
             }
         } finally {
             lock.unlock();
@@ -250,6 +286,7 @@ final class SendLine {
         } else {
             complete(batch.sends(), receipt, places);
         }
+        unfinished.remove(batch);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.apogeemq.client.connection.Registration;
 import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.client.error.TimedOutException;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.MessageQueue;
 import java.time.Duration;
 import java.util.List;
@@ -17,8 +18,8 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Finds the {@link SendLine} of each message to one topic: that of the queue which its selector
- * chooses, or that for messages without a selector.
+ * Finds the {@link SendLine} of each message to one topic: that of its {@link QueueChoice},
+ * or that for messages to any queue.
  *
  * <p>Until the route is known, the messages wait here, in order.
  *
@@ -29,15 +30,16 @@ final class SendLines {
     private final String topic;
     private final BatchLimit limit;
     private final SendLine anyQueue;
-    private final ConcurrentMap<MessageQueue, SendLine> selectedQueues = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Lane, SendLine> selectedQueues = new ConcurrentHashMap<>();
     private final Queue<Unrouted> unrouted = new ConcurrentLinkedQueue<>();
     private final AtomicInteger unroutedCount = new AtomicInteger();
 
     private volatile boolean wasRouted; // whether a route was known once
     private volatile boolean hadOneQueue; // in the route that was looked at last
 
-    private record Unrouted(
-            PendingSend send, Optional<QueueSelector> selector, Registration timeout) {}
+    private record Lane(MessageQueue queue, int number) {}
+
+    private record Unrouted(PendingSend send, Optional<QueueChoice> choice, Registration timeout) {}
 
     SendLines(Sender sender, String topic, BatchLimit limit) {
         this.sender = sender;
@@ -46,16 +48,16 @@ final class SendLines {
         this.anyQueue = new SendLine(sender, topic, Optional.empty(), limit);
     }
 
-    /** Sends to the queue that the selector chooses, or to the next one. */
-    void add(PendingSend send, Optional<QueueSelector> selector) {
+    /** Sends to the chosen queue, or to the next one. */
+    void add(PendingSend send, Optional<QueueChoice> choice) {
         if (wasRouted && unroutedCount.get() == 0) {
-            if (selector.isEmpty() && !hadOneQueue) {
-                anyQueue.add(send);
+            if (choice.isEmpty() && !hadOneQueue) {
+                addUnordered(send, anyQueue);
                 return;
             }
             TopicRoute route = sender.routes().cachedForSending(topic).orElse(null);
             if (route != null && !route.publishQueues().isEmpty()) {
-                addTo(route, send, selector);
+                addTo(route, send, choice);
                 return;
             }
         }
@@ -64,7 +66,7 @@ final class SendLines {
                         .after(
                                 Duration.ofNanos(send.timeoutNanos()),
                                 () -> sender.fail(send, timedOut(send)));
-        unrouted.add(new Unrouted(send, selector, timeout));
+        unrouted.add(new Unrouted(send, choice, timeout));
         if (unroutedCount.getAndIncrement() == 0) {
             writableRoute().whenComplete(this::addUnrouted);
         }
@@ -74,6 +76,13 @@ final class SendLines {
     void proceed() {
         anyQueue.proceed();
         selectedQueues.values().forEach(SendLine::proceed);
+    }
+
+    /** Adds the messages whose futures may not be complete. It looks in the order in which they move. */
+    void collect(List<PendingSend> open) {
+        unrouted.forEach(it -> open.add(it.send));
+        anyQueue.collect(open);
+        selectedQueues.values().forEach(line -> line.collect(open));
     }
 
     private CompletableFuture<TopicRoute> writableRoute() {
@@ -88,11 +97,8 @@ final class SendLines {
 
     private void addUnrouted(TopicRoute route, Throwable failure) {
         do {
-            Unrouted next = unrouted.remove();
+            Unrouted next = unrouted.element();
             next.timeout.close();
-            if (next.send.isSettled()) {
-                continue; // its time is over
-            }
             if (failure != null) {
                 sender.fail(
                         next.send,
@@ -100,40 +106,55 @@ final class SendLines {
             } else if (route.publishQueues().isEmpty()) {
                 sender.fail(
                         next.send, NoRouteException.noUsableBroker(topic, route.whyNotWritable()));
-            } else {
+            } else if (!next.send.isSettled()) { // or its time is over
                 wasRouted = true;
-                addTo(route, next.send, next.selector);
+                addTo(route, next.send, next.choice);
             }
+            unrouted.remove();
         } while (unroutedCount.decrementAndGet() > 0);
     }
 
-    private void addTo(TopicRoute route, PendingSend send, Optional<QueueSelector> selector) {
+    private void addTo(TopicRoute route, PendingSend send, Optional<QueueChoice> choice) {
         List<MessageQueue> queues = route.publishQueues();
         boolean hasOneQueue = queues.size() == 1;
         if (hadOneQueue != hasOneQueue) {
             hadOneQueue = hasOneQueue;
         }
-        if (selector.isEmpty()) {
+        if (choice.isEmpty()) {
             // With a single queue, messages with and without a selector stay in order, too.
-            (hasOneQueue ? lineOf(queues.get(0)) : anyQueue).add(send);
+            addUnordered(send, hasOneQueue ? lineOf(queues.get(0), 0) : anyQueue);
             return;
         }
         MessageQueue queue;
         try {
-            queue = SendAttempt.selected(selector.get(), queues, send.message());
+            queue = choice.get().in(route, send.message());
         } catch (Throwable t) { // the boundary to the application's selector
             sender.fail(send, t);
             return;
         }
-        lineOf(queue).add(send);
+        SendLine line = lineOf(queue, choice.get().lane());
+        if (send.message().properties().has(PropertyKeys.TRANSACTION_PREPARED)) {
+            line.pass(send); // its commit gives it a place
+        } else {
+            line.add(send);
+        }
     }
 
-    private SendLine lineOf(MessageQueue queue) {
-        SendLine known = selectedQueues.get(queue);
+    private void addUnordered(PendingSend send, SendLine line) {
+        if (send.fitsIntoBatch() && limit.allowsBatches()) {
+            line.add(send);
+        } else {
+            anyQueue.pass(send);
+        }
+    }
+
+    private SendLine lineOf(MessageQueue queue, int number) {
+        var lane = new Lane(queue, number);
+        SendLine known = selectedQueues.get(lane);
         return known != null
                 ? known
                 : selectedQueues.computeIfAbsent(
-                        queue, key -> new SendLine(sender, topic, Optional.of(key), limit));
+                        lane, any -> new SendLine(sender, topic, Optional.of(queue), limit));
     }
 
     private TimedOutException timedOut(PendingSend send) {

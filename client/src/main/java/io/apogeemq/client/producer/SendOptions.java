@@ -10,12 +10,14 @@ import java.util.Optional;
  * Options of one send.
  *
  * @param timeout timeout of the send with all attempts; empty: the producer's
- * @param selector selects the queue for all attempts; empty: the producer selects queues and
- *     retries at other brokers
+ * @param selector selects the queue for all attempts; empty: a lite topic, light queue or message group
+ *     does, and for other messages the producer selects queues and retries at other brokers
  */
 public record SendOptions(Optional<Duration> timeout, Optional<QueueSelector> selector) {
     /** The producer's timeout and queue selection. */
     public static final SendOptions DEFAULT = new SendOptions(Optional.empty(), Optional.empty());
+
+    private static final Duration ENDLESS = Duration.ofDays(365); // its deadline does not overflow
 
     public SendOptions {
         requireNonNull(timeout, "timeout");
@@ -24,6 +26,11 @@ public record SendOptions(Optional<Duration> timeout, Optional<QueueSelector> se
             throw new ClientConfigException(
                     "timeout '" + timeout.get() + "' of a send must be positive");
         }
+    }
+
+    Duration timeoutOr(Duration usual) {
+        Duration wanted = timeout.orElse(usual);
+        return wanted.compareTo(ENDLESS) < 0 ? wanted : ENDLESS;
     }
 
     /** A copy with another timeout. */

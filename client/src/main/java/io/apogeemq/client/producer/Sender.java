@@ -3,20 +3,25 @@ package io.apogeemq.client.producer;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.ClientTimer;
 import io.apogeemq.client.connection.RouteCache;
+import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.ClientException;
+import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.client.trace.TraceRecord;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.UniqueKeys;
+import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.command.RemotingCommand;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Starts the sends of a producer, and holds what they share: connections, settings, and the latency of
@@ -35,7 +40,7 @@ final class Sender {
     private final TopicBrokers packingBrokers = new TopicBrokers();
     private final InFlightBudget budget;
     private final Optional<TraceWriter> trace;
-    private volatile boolean closing; // written by startClosing
+    private final AtomicInteger hurrying = new AtomicInteger(); // flushes, and the close
     private volatile boolean closed; // written by close
 
     Sender(ClientConnections connections, ProducerConfig config, UniqueKeys uniqueKeys) {
@@ -104,41 +109,28 @@ final class Sender {
 
     /** Starts the send of a message that has room. */
     CompletableFuture<SendReceipt> start(Message message, SendOptions options, long beganNanos) {
-        PendingSend send;
+        return start(prepare(message, options, beganNanos), QueueChoice.of(message, options));
+    }
+
+    /** Starts a send that has room. Every kind of message and of call comes here. */
+    CompletableFuture<SendReceipt> start(PendingSend send, Optional<QueueChoice> choice) {
+        linesOf(send.message().topic()).add(send, choice);
+        return send;
+    }
+
+    /** Releases the message's room if it is invalid. */
+    PendingSend prepare(Message message, SendOptions options, long beganNanos) {
         try {
-            send =
-                    OutgoingMessage.prepare(
-                            message,
-                            uniqueKeys,
-                            config.compression(),
-                            beganNanos,
-                            options.timeout().orElse(config.sendTimeout()).toNanos());
+            return OutgoingMessage.prepare(
+                    message,
+                    uniqueKeys,
+                    config.compression(),
+                    beganNanos,
+                    options.timeoutOr(config.sendTimeout()).toNanos());
         } catch (ClientException e) {
             budget.release(message.body().length);
             throw e;
         }
-        if ((config.maxBatchMessages() == 1 && options.selector().isEmpty())
-                || !MessageChecks.fitsIntoBatch(message)) {
-            new SendAttempt(
-                            this,
-                            OutgoingMessage.single(send),
-                            options.selector()
-                                    .or(() -> message.liteTopic().map(any -> LiteQueue.SELECTOR)),
-                            send.timeoutNanos(),
-                            send.deadlineNanos(),
-                            (receipt, places, failure) -> {
-                                if (failure != null) {
-                                    fail(send, failure);
-                                } else {
-                                    settle(List.of(send));
-                                    send.complete(receipt);
-                                }
-                            })
-                    .start();
-        } else {
-            linesOf(message.topic()).add(send, options.selector());
-        }
-        return send;
     }
 
     private SendLines linesOf(String topic) {
@@ -155,27 +147,34 @@ final class Sender {
         return new SendLines(this, topic, limit);
     }
 
-    /** Starts the send of a batch that has room. */
-    CompletableFuture<SendReceipt> startAlone(
-            OutgoingMessage batch, SendOptions options, long beganNanos) {
-        CompletableFuture<SendReceipt> result = new CompletableFuture<>();
-        long timeoutNanos = options.timeout().orElse(config.sendTimeout()).toNanos();
-        new SendAttempt(
-                        this,
-                        batch,
-                        options.selector(),
-                        timeoutNanos,
-                        beganNanos + timeoutNanos,
-                        (receipt, places, failure) -> {
-                            budget.release(batch.bodyBytes());
-                            if (failure != null) {
-                                result.completeExceptionally(failure);
-                            } else {
-                                result.complete(receipt);
-                            }
-                        })
-                .start();
-        return result;
+    /** Writes a request that gets no answer, to this queue or the next one. */
+    void oneway(OutgoingMessage message, Optional<MessageQueue> chosen) {
+        String topic = message.topic();
+        TopicRoute route =
+                routes().cachedForSending(topic)
+                        .filter(it -> !it.publishQueues().isEmpty())
+                        .orElseThrow(
+                                () ->
+                                        NoRouteException.noUsableBroker(
+                                                topic, "no broker takes messages now"));
+        MessageQueue queue = chosen.orElseGet(() -> rotation.take(route.publishQueues(), ""));
+        String address = route.masterAddress(queue.brokerName()).orElseThrow(() -> noMaster(queue));
+        connections.oneway(address, message.request(group(), queue, clock().millis()));
+    }
+
+    static NoRouteException noMaster(MessageQueue queue) {
+        return NoRouteException.noUsableBroker(
+                queue.topic(), "broker '" + queue.brokerName() + "' has no master address now");
+    }
+
+    /** Completes when all sends so far have succeeded or failed. None lingers meanwhile. */
+    CompletableFuture<Void> flush() {
+        hurry();
+        List<PendingSend> open = new ArrayList<>();
+        lines.values().forEach(it -> it.collect(open));
+        return CompletableFuture.allOf(open.toArray(PendingSend[]::new))
+                .exceptionally(toldBySends -> null)
+                .thenRun(hurrying::decrementAndGet);
     }
 
     /** Whether a message was sent to this topic before. */
@@ -237,14 +236,14 @@ final class Sender {
         return new ClientClosedException("producer of group '" + config.group() + "'");
     }
 
-    /** Whether no more messages will come. */
-    boolean isClosing() {
-        return closing;
+    /** Whether messages must not linger. */
+    boolean isHurried() {
+        return hurrying.get() > 0;
     }
 
     /** Lets messages leave that linger. */
-    void startClosing() {
-        closing = true;
+    void hurry() {
+        hurrying.incrementAndGet();
         lines.values().forEach(SendLines::proceed);
     }
 

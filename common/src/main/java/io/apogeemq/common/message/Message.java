@@ -201,8 +201,8 @@ public final class Message {
         }
 
         /**
-         * Sets the key by which a group with {@code order=key} keeps messages in order. Send all messages of one
-         * message group to one queue.
+         * Sets the key by which a group with {@code order=key} keeps messages in order. Without a selector it also
+         * chooses the queue, as it does for the gRPC SDKs.
          */
         public Builder messageGroup(String key) {
             properties.put(PropertyKeys.SHARDING_KEY, key);
@@ -278,6 +278,24 @@ public final class Message {
             return this;
         }
 
+        /**
+         * Also enters the message in these light queues. Without a selector it goes to the first broker of its topic, by
+         * name. Such a message can't be delayed, transactional or part of a batch.
+         *
+         * @throws IllegalArgumentException if a name is invalid; each begins with {@code %LMQ%}
+         */
+        public Builder lightQueues(String... names) {
+            for (String name : names) {
+                LightQueueName.problem(name)
+                        .ifPresent(
+                                problem -> {
+                                    throw new IllegalArgumentException(problem);
+                                });
+            }
+            properties.put(PropertyKeys.INNER_MULTI_DISPATCH, String.join(",", names));
+            return this;
+        }
+
         /** See {@link Message#isWaitStoreOk()}. */
         public Builder waitStoreOk(boolean wait) {
             properties.put(PropertyKeys.WAIT, Boolean.toString(wait));
@@ -291,6 +309,9 @@ public final class Message {
          *     be encoded
          */
         public Builder property(String name, String value) {
+            if (name.equals(PropertyKeys.INNER_MULTI_DISPATCH)) {
+                return lightQueues(value.split(",", -1));
+            }
             // Applications of earlier releases set a priority this way.
             if (PropertyKeys.isReserved(name) && !name.equals(PropertyKeys.PRIORITY)) {
                 throw new IllegalArgumentException(
