@@ -8,11 +8,15 @@ import static io.apogeemq.gateway.Stubs.receiving;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.HeartbeatRequest;
 import apache.rocketmq.v2.LiteSubscriptionAction;
 import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.MessagingServiceGrpc;
 import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.SyncLiteSubscriptionRequest;
+import com.google.common.util.concurrent.Futures;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -23,6 +27,7 @@ import io.apogeemq.e2e.replication.Patience;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,6 +133,75 @@ class LiteGatewayTest {
                                 hopeless.getSystemProperties().getMessageId()));
                 assertEquals(List.of("a1"), bodies(client.receive(one, 1)));
                 cluster.awaitStored("%DLQ%G", 1);
+            }
+        }
+    }
+
+    /** Node's SDK sends its whole set, and the next change before it has the answer. */
+    @Test
+    void changesOfOneClientApplyInTheirOrder() {
+        try (var cluster = new GatewayCluster(directory, Credentials.NONE)) {
+            BrokerServer broker = cluster.master("a");
+            create(cluster, broker);
+            for (String channel : List.of("a", "b", "c", "d")) {
+                try (var client = new Stubs(cluster.gatewayOf(broker))) {
+                    var calls = MessagingServiceGrpc.newFutureStub(client.call().getChannel());
+                    var change =
+                            SyncLiteSubscriptionRequest.newBuilder()
+                                    .setGroup(named("G"))
+                                    .setTopic(named("T"));
+                    var none = change.setAction(LiteSubscriptionAction.COMPLETE_ADD).build();
+                    var one =
+                            change.setAction(LiteSubscriptionAction.PARTIAL_ADD)
+                                    .addLiteTopicSet(channel)
+                                    .build();
+                    client.call().heartbeat(HeartbeatRequest.getDefaultInstance()); // connects
+
+                    Stream.of(none, none, one)
+                            .map(calls::syncLiteSubscription)
+                            .toList()
+                            .forEach(
+                                    it ->
+                                            assertCode(
+                                                    Code.OK, Futures.getUnchecked(it).getStatus()));
+
+                    client.send(message(channel, channel));
+                    assertEquals(
+                            List.of(channel), bodies(client.receive(receiving("G", "T", "a"), 1)));
+                }
+            }
+        }
+    }
+
+    @Test
+    void ourProducerAndTheGatewayChooseOneQueueForAMessageGroup() {
+        try (var cluster = new GatewayCluster(directory, Credentials.NONE)) {
+            BrokerServer broker = cluster.master("a");
+            cluster.admin
+                    .topics()
+                    .update(
+                            broker.address(),
+                            TopicConfig.of("T", 7, 7, QueuePermission.READ_WRITE),
+                            "+message.type=FIFO");
+            Deadline.await(
+                    () -> cluster.admin.topics().findRoute("T").isPresent(), () -> "no route");
+            try (var client = new Stubs(cluster.gatewayOf(broker));
+                    var ours =
+                            Producer.builder()
+                                    .nameServers(cluster.servers.nameServers())
+                                    .group("P")
+                                    .build()) {
+                for (int i = 0; i < 30; i++) {
+                    String key = "order-" + i;
+                    var message =
+                            io.apogeemq.common.message.Message.builder("T")
+                                    .messageGroup(key)
+                                    .body("ours")
+                                    .build();
+                    long before = ours.send(message).queueOffset();
+                    client.send(Stubs.message("T", "theirs", it -> it.setMessageGroup(key)));
+                    assertEquals(before + 2, ours.send(List.of(message)).queueOffset(), key);
+                }
             }
         }
     }

@@ -17,10 +17,16 @@ public final class LiteTopics {
 
     private final Charge charge;
     private final Set<String> names = new LinkedHashSet<>();
+    private final Turns turns = new Turns();
     private boolean isComplete;
 
     LiteTopics(Charge charge) {
         this.charge = charge;
+    }
+
+    /** Keeps the client's changes in order. */
+    public Turns turns() {
+        return turns;
     }
 
     /** False until the client has sent its whole set. */

@@ -23,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Passes a client's choice of channels on to all masters of the parent topic. */
 public final class LiteSubscriptions {
@@ -30,6 +31,15 @@ public final class LiteSubscriptions {
     private static final long PATIENCE_MILLIS = 2000;
 
     private static final int BYTES_OF_A_NAME = 256;
+
+    /**
+     * A client need not wait for one answer before its next change, so changes take turns: to begin, at each master,
+     * and at the gateway's copy. A master that is down then keeps them from no other.
+     */
+    private enum Line {
+        BEGIN,
+        COPY
+    }
 
     private LiteSubscriptions() {}
 
@@ -47,20 +57,40 @@ public final class LiteSubscriptions {
                         new LinkedHashSet<>(request.getLiteTopicSetList()),
                         offsetOption(request),
                         request.getVersion());
-        return call.topic(change.topic())
-                .thenCompose(allowed -> call.route(change.topic()))
-                .thenCompose(route -> atMasters(call, route, change))
+        Supplier<CompletableFuture<Route>> route =
+                () -> call.topic(change.topic()).thenCompose(allowed -> call.route(change.topic()));
+        return inTurn(call, Line.BEGIN, () -> route.get().thenApply(it -> apply(call, it, change)))
+                .thenCompose(applied -> applied)
                 .thenApply(
-                        done -> {
-                            call.client().liteTopics().apply(change);
-                            return SyncLiteSubscriptionResponse.newBuilder()
-                                    .setStatus(Statuses.OK)
-                                    .build();
-                        });
+                        done ->
+                                SyncLiteSubscriptionResponse.newBuilder()
+                                        .setStatus(Statuses.OK)
+                                        .build());
+    }
+
+    private static CompletableFuture<Void> apply(Call call, Route route, LiteSubscription change) {
+        CompletableFuture<Void> accepted = atMasters(call, route, change);
+        return inTurn(
+                call,
+                Line.COPY,
+                () -> accepted.thenRun(() -> call.client().liteTopics().apply(change)));
+    }
+
+    private static <T> CompletableFuture<T> inTurn(
+            Call call, Object line, Supplier<CompletableFuture<T>> step) {
+        return call.client().liteTopics().turns().take(line, step);
     }
 
     /** Sends the client's whole set to a master that has none of it. */
     public static CompletableFuture<Void> repeat(
+            Call call, String address, String group, String topic) {
+        return inTurn(
+                call,
+                Line.BEGIN,
+                () -> inTurn(call, Line.COPY, () -> sendCopy(call, address, group, topic)));
+    }
+
+    private static CompletableFuture<Void> sendCopy(
             Call call, String address, String group, String topic) {
         var all =
                 new LiteSubscription(
@@ -92,21 +122,18 @@ public final class LiteSubscriptions {
                                 Duration.ofMillis(Math.min(PATIENCE_MILLIS, call.millisLeft())));
         List<CompletableFuture<Optional<Refusal>>> outcomes =
                 route.offered().stream()
+                        .map(holder -> holder.name())
                         .map(
-                                holder ->
-                                        each.forward(
-                                                        change.topic(),
-                                                        Destination.masterOf(
-                                                                holder.name(), Code.NOT_FOUND),
-                                                        target -> request,
-                                                        (target, answer) -> {
-                                                            Statuses.requireSuccess(answer);
-                                                            return true;
-                                                        })
-                                                .handle(
-                                                        (done, failure) ->
-                                                                Optional.ofNullable(failure)
-                                                                        .map(Statuses::refusal)))
+                                name ->
+                                        inTurn(
+                                                call,
+                                                name,
+                                                () ->
+                                                        atMaster(
+                                                                each,
+                                                                name,
+                                                                change.topic(),
+                                                                request)))
                         .toList();
         return Futures.all(outcomes)
                 .thenAccept(
@@ -126,6 +153,19 @@ public final class LiteSubscriptions {
                                 }
                             }
                         });
+    }
+
+    private static CompletableFuture<Optional<Refusal>> atMaster(
+            Call call, String brokerName, String topic, Request request) {
+        return call.forward(
+                        topic,
+                        Destination.masterOf(brokerName, Code.NOT_FOUND),
+                        target -> request,
+                        (target, answer) -> {
+                            Statuses.requireSuccess(answer);
+                            return true;
+                        })
+                .handle((done, failure) -> Optional.ofNullable(failure).map(Statuses::refusal));
     }
 
     private static Request request(LiteSubscription change) {
