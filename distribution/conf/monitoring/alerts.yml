@@ -60,6 +60,23 @@ groups:
           summary: Broker {{ $labels.node_id }} at {{ $labels.instance }} has failing background tasks
           description: mqadmin brokerStatus names them.
 
+      - alert: ApogeeRequestsRefused
+        # One burst, as in a failover, sets the metric for 40 seconds.
+        expr: apogee_refusal_alarms > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: The server at {{ $labels.instance }} keeps refusing requests or connections
+          description: mqadmin doctor names the reason, the topic or group, and the client.
+
+      - alert: ApogeeRestartWouldFail
+        expr: apogee_restart_problems > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The server at {{ $labels.instance }} could not start with its files as they are now
+          description: mqadmin doctor names the file.
+
       - alert: ApogeeRequestsQueueUp
         expr: rocketmq_processor_watermark > 100
         for: 5m

@@ -2,4 +2,4 @@
 @import io.apogeemq.remoting.protocol.lag.Symptom
 @param Ui ui
 @param Symptom symptom
-@template.ui.badge(tone = symptom == Symptom.STALLED ? "warn" : "bad", text = ui.t("group.symptom." + symptom))
+@template.ui.badge(tone = symptom.isMild() ? "warn" : "bad", text = ui.t("group.symptom." + symptom))

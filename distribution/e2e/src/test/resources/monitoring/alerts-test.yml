@@ -82,6 +82,26 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: '{instance="bad"}', value: 1}]
 
+  - name: ApogeeRequestsRefused
+    interval: 1m
+    input_series:
+      - {series: 'apogee_refusal_alarms{instance="bad"}', values: 1x30}
+      - {series: 'apogee_refusal_alarms{instance="good"}', values: 0x18 1 0x10}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeRequestsRefused", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeRestartWouldFail
+    interval: 1m
+    input_series:
+      - {series: 'apogee_restart_problems{instance="bad"}', values: 1x30}
+      - {series: 'apogee_restart_problems{instance="good"}', values: 0x18 1 0x10}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeRestartWouldFail", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
   - name: ApogeeRequestsQueueUp
     interval: 1m
     input_series:

@@ -12,12 +12,14 @@ import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.Health;
+import io.apogeemq.remoting.server.VitalsRequests;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.StoreState;
@@ -82,7 +84,10 @@ public final class BrokerServer implements AutoCloseable {
                 LookupKeys.isOn(config.values())
                         ? Optional.of(machine.loop("lookup", this::lookUp, this::lookupFailed))
                         : Optional.empty();
-        this.roles = new Roles(config, users, files, machine);
+        var vitals =
+                new VitalsRequests(
+                        machine.watch(), machine.clock(), this::health, this::failingTasks);
+        this.roles = new Roles(config, users, vitals, files, machine);
         this.store = roles.store();
         this.metrics =
                 new BrokerMetrics(
@@ -152,6 +157,10 @@ public final class BrokerServer implements AutoCloseable {
         roles.start();
         lookupThread.ifPresent(Loop::start);
         isStarted = true;
+    }
+
+    private Optional<FailingTasks> failingTasks() {
+        return Optional.of(store.get().failingTasks());
     }
 
     private BrokerTerm term() {

@@ -32,6 +32,7 @@ import io.apogeemq.broker.lookup.LookupFeature;
 import io.apogeemq.broker.lookup.stored.QueryFeature;
 import io.apogeemq.broker.metrics.MetricsFeature;
 import io.apogeemq.broker.metrics.StatusFeature;
+import io.apogeemq.broker.metrics.VitalsFeature;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.metrics.counters.StatsFeature;
 import io.apogeemq.broker.offset.ElderGroupsFeature;
@@ -67,6 +68,7 @@ import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
+import io.apogeemq.remoting.server.VitalsRequests;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import java.util.List;
 import java.util.Optional;
@@ -108,6 +110,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             MemberStore store,
             UserSources users,
             BrokerStats counters,
+            VitalsRequests vitals,
             Leadership leadership,
             Optional<Election> election,
             StoreChanges storeChanges,
@@ -204,6 +207,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
             new StorageFeature(host);
+            new VitalsFeature(host, vitals);
             new LossFeature(host, stats);
             new BudgetFeature(core);
             new ReconfigureFeature(host, follower, roles);

@@ -3,6 +3,7 @@ package io.apogeemq.broker;
 import io.apogeemq.broker.RoleState.Phase;
 import io.apogeemq.broker.RoleState.Role;
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
+import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.FailoverConfig;
 import io.apogeemq.broker.failover.Leadership;
@@ -88,6 +89,13 @@ final class ElectedMember implements RoleKeeper.Broker {
     @Override
     public FailingTasks failingTasks() {
         return store.get().failingTasks();
+    }
+
+    @Override
+    public List<String> nameServersWhileWaiting() {
+        return broker.phase() == Phase.WAITING
+                ? LookupKeys.nameServers(broker.settings())
+                : List.of();
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import io.apogeemq.remoting.server.Health;
+import io.apogeemq.remoting.server.VitalsRequests;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.time.Duration;
@@ -60,6 +61,7 @@ final class Roles implements AutoCloseable {
     private final BrokerConfig config; // as at the start
     private final Machine machine;
     private final UserSources users;
+    private final VitalsRequests vitals;
     private final BrokerStats counters;
     private final MemberStore store;
     private final Leadership byConfiguration;
@@ -73,9 +75,15 @@ final class Roles implements AutoCloseable {
     private volatile BrokerTerm term; // the latest one; null before the first
     private long retryNanos;
 
-    Roles(BrokerConfig config, UserSources users, StoreFiles files, Machine machine) {
+    Roles(
+            BrokerConfig config,
+            UserSources users,
+            VitalsRequests vitals,
+            StoreFiles files,
+            Machine machine) {
         this.config = config;
         this.users = users;
+        this.vitals = vitals;
         this.machine = machine;
         this.store = new MemberStore(config.member(), files, this::onArrival, machine);
         this.byConfiguration = Leadership.CONFIGURED.telling(store::markReplicated);
@@ -271,6 +279,7 @@ final class Roles implements AutoCloseable {
                 store,
                 users,
                 counters,
+                vitals,
                 leadership,
                 elected.map(ElectedMember::election),
                 changes,

@@ -81,13 +81,7 @@ public final class StandaloneMain implements ServerProgram {
         int externalPort = ServerProgram.number(line, "externalPort", 0, 0, MAX_PORT);
         ConsoleConfig console =
                 ConsoleOptions.EMBEDDED.read(line, anyPorts ? 0 : ConsoleConfig.DEFAULT_PORT);
-        ConfigResolver resolver = start.brokerSettings();
-        if (anyPorts) {
-            resolver.option("--ports", BrokerConfigKeys.LISTEN_PORT, "0");
-            resolver.fallback("--ports", MetricsKeys.PORT, "0");
-            resolver.fallback("--ports", GrpcKeys.PORT, "0");
-        }
-        ConfigValues values = resolver.resolve();
+        ConfigValues values = settings(start, anyPorts);
         values.notice().ifPresent(log::warn);
         start.warnings().checkBroker(values);
         if (!line.hasOption("noGrpc")) {
@@ -103,6 +97,7 @@ public final class StandaloneMain implements ServerProgram {
                                         values,
                                         Optional.of(start.brokerFile()),
                                         start.warnings()::add));
+        server.rehearse(() -> BrokerMain.checked(start, settings(start, anyPorts)));
         List<String> lines = new ArrayList<>();
         start.configFile().ifPresent(path -> lines.add("load config properties file OK, " + path));
         lines.addAll(server.bootLines());
@@ -122,5 +117,15 @@ public final class StandaloneMain implements ServerProgram {
         }
         lines.addAll(ServerProgram.accessLine(values, AccessConfig.of(values).summary()));
         return lines;
+    }
+
+    private static ConfigValues settings(Start start, boolean anyPorts) {
+        ConfigResolver resolver = start.brokerSettings();
+        if (anyPorts) {
+            resolver.option("--ports", BrokerConfigKeys.LISTEN_PORT, "0");
+            resolver.fallback("--ports", MetricsKeys.PORT, "0");
+            resolver.fallback("--ports", GrpcKeys.PORT, "0");
+        }
+        return resolver.resolve();
     }
 }

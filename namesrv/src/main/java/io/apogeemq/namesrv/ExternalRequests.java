@@ -51,7 +51,7 @@ record ExternalRequests(NamesrvRequests usual) {
                                 GET_SYSTEM_TOPIC_LIST_FROM_NS,
                                 (request, reply) -> usual.topics().ofSystem(reply, EXTERNAL),
                                 lists)
-                        .on(GET_GONE_BROKERS, usual.clusters()::gone, lists)
+                        .on(GET_GONE_BROKERS, usual.clusters()::goneNames, lists)
                         .on(GET_ALL_TOPIC_LIST_FROM_NAMESERVER, usual.topics()::all, lists)
                         .on(GET_TOPICS_BY_CLUSTER, usual.topics()::ofCluster, lists)
                         .on(GET_UNIT_TOPIC_LIST, usual.topics()::units, lists)

@@ -22,10 +22,12 @@ import static io.apogeemq.remoting.code.RequestCode.GET_ROUTEINFO_BY_TOPIC;
 import static io.apogeemq.remoting.code.RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_NS;
 import static io.apogeemq.remoting.code.RequestCode.GET_TOPICS_BY_CLUSTER;
 import static io.apogeemq.remoting.code.RequestCode.GET_UNIT_TOPIC_LIST;
+import static io.apogeemq.remoting.code.RequestCode.GET_VITALS;
 import static io.apogeemq.remoting.code.RequestCode.PUT_KV_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.QUERY_DATA_VERSION;
 import static io.apogeemq.remoting.code.RequestCode.REGISTER_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.REGISTER_TOPIC_IN_NAMESRV;
+import static io.apogeemq.remoting.code.RequestCode.REPORT_WAITING;
 import static io.apogeemq.remoting.code.RequestCode.UNREGISTER_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_NAMESRV_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.WHO_AM_I;
@@ -44,6 +46,7 @@ import io.apogeemq.remoting.server.AccessRequests;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RecentLog;
 import io.apogeemq.remoting.server.RequestTimes;
+import io.apogeemq.remoting.server.VitalsRequests;
 import java.util.concurrent.Executor;
 
 /** Maps request codes to processors, permissions and threads. A name server does not know the users of
@@ -61,6 +64,7 @@ record NamesrvRequests(
     ProcessorTable table(
             Guard guard,
             AccessRequests access,
+            VitalsRequests vitals,
             Executor registry,
             Executor admin,
             RequestTimes times) {
@@ -70,6 +74,7 @@ record NamesrvRequests(
                 .on(GET_BROKER_CLUSTER_INFO, clusters::clusterInfo, ANYBODY)
                 .on(GET_BROKER_MEMBER_GROUP, clusters::memberGroup, ANYBODY)
                 .on(GET_GONE_BROKERS, clusters::gone, ANYBODY, admin)
+                .on(REPORT_WAITING, clusters::noteWaiting, SERVER)
                 .on(REGISTER_BROKER, brokers::register, SERVER, registry)
                 .on(UNREGISTER_BROKER, brokers::unregister, SERVER, registry)
                 .on(BROKER_HEARTBEAT, liveness::heartbeat, SERVER)
@@ -106,6 +111,7 @@ record NamesrvRequests(
                 .on(GET_NAMESRV_CONFIG, config::get, Permission.ANY_USER)
                 .on(UPDATE_NAMESRV_CONFIG, config::update, SUPER_USER, admin)
                 .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE, admin)
+                .on(GET_VITALS, vitals::show, VitalsRequests.PERMISSION, admin)
                 .on(GET_RECENT_LOG, RecentLog::serve, RecentLog.PERMISSION, admin)
                 .on(WHO_AM_I, access::whoAmI, AccessRequests.WHO_AM_I)
                 .build();

@@ -36,6 +36,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.server.VitalsRequests;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.IOException;
@@ -282,12 +283,13 @@ public final class NamesrvServer implements AutoCloseable {
             RegistryThread registry,
             BoundedExecutor admin,
             BrokerDepartures departures) {
+        var vitals = new VitalsRequests(loops.watch(), clock, this::health, Optional::empty);
         var access = new AccessRequests(guard, config.server().bindAddress());
         RemotingServer listening =
                 new RemotingServer(
                         config.server(),
                         loops,
-                        requests.table(guard, access, registry, admin, times),
+                        requests.table(guard, access, vitals, registry, admin, times),
                         departures);
         listening.start();
         return listening;

@@ -58,7 +58,7 @@ public final class Gateway implements AutoCloseable {
 
     private void serve() {
         try {
-            GatewayServer started = new GatewayServer(config, loops);
+            GatewayServer started = new GatewayServer(config, portNumber, loops);
             port.accept(started::accept);
             shared.ifPresent(it -> it.accept(started::acceptEither));
             log.info(
@@ -69,6 +69,7 @@ public final class Gateway implements AutoCloseable {
         } catch (RuntimeException | Error e) { // the boundary of this thread
             log.error("gRPC can't be started, and its port is closed port={}", portNumber, e);
             closePorts();
+            loops.watch().tasks().ended("grpc-start", e);
             server.completeExceptionally(e);
             return;
         }

@@ -20,6 +20,7 @@ import io.apogeemq.grpc.call.Uploads;
 import io.apogeemq.grpc.cluster.BrokerConnections;
 import io.apogeemq.grpc.cluster.BrokerTrust;
 import io.apogeemq.grpc.cluster.Cluster;
+import io.apogeemq.grpc.cluster.GatewayReports;
 import io.apogeemq.grpc.cluster.NameServers;
 import io.apogeemq.grpc.cluster.Routes;
 import io.apogeemq.grpc.group.LiteSubscriptions;
@@ -78,8 +79,9 @@ final class GatewayServer {
     private final Peers peers;
     private final Server server;
     private final Future<?> sweeps;
+    private final Optional<GatewayReports> reports; // a broker speaks for its own gateway
 
-    GatewayServer(GatewayConfig config, EventLoops loops) {
+    GatewayServer(GatewayConfig config, int port, EventLoops loops) {
         LibraryLog.install();
         this.config = config;
         this.loops = loops;
@@ -100,15 +102,28 @@ final class GatewayServer {
                 new RequestDispatcher(
                         new RemotingLookups(new NameServers(config.nameServers(), ofLookups))
                                 .table(),
-                        ConnectionListener.NONE);
+                        ConnectionListener.NONE,
+                        loops.watch().refusals());
         this.peers =
                 new Peers(
                         new Cluster(routes, home),
                         this::connect,
                         workers,
                         budget(),
+                        loops.watch().refusals(),
                         maxRequestBytes());
         this.server = start(rpcs(config.maxMessageBytes()));
+        this.reports =
+                home.isPresent()
+                        ? Optional.empty()
+                        : Optional.of(
+                                new GatewayReports(
+                                        port,
+                                        config.cluster(),
+                                        nameServers,
+                                        remoting.signingWith(config.credentials()),
+                                        loops.watch()));
+        reports.ifPresent(GatewayReports::start);
         this.sweeps =
                 loops.group()
                         .scheduleWithFixedDelay(
@@ -253,6 +268,7 @@ final class GatewayServer {
             server.shutdownNow();
             Thread.currentThread().interrupt();
         }
+        reports.ifPresent(GatewayReports::close);
         ofLookups.close();
         remoting.close();
         workers.close();

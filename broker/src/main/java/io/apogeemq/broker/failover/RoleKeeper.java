@@ -9,6 +9,8 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.AlterSyncStateSetRequestHeader;
@@ -20,9 +22,11 @@ import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.GetReplicaInfoRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateSet;
+import io.apogeemq.remoting.protocol.inspect.WaitingBroker;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import io.apogeemq.store.retention.DiskRoom;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +54,9 @@ public final class RoleKeeper implements AutoCloseable {
     private static final int UNKNOWN_EPOCH = -1;
     private static final byte[] NO_BODY = {};
 
+    /** Most brokers have their role by then. */
+    private static final Duration FIRST_REPORT = Duration.ofSeconds(2);
+
     /** The broker whose role this is. Only {@link #markOutdated} waits. */
     public interface Broker {
         /** Begins to make it the master. */
@@ -72,6 +79,9 @@ public final class RoleKeeper implements AutoCloseable {
 
         /** Where failed heartbeats are reported. */
         FailingTasks failingTasks();
+
+        /** Where it would register, if it has never had a role; otherwise none. */
+        List<String> nameServersWhileWaiting();
 
         /** Whether it can lead. */
         Condition condition();
@@ -127,6 +137,7 @@ public final class RoleKeeper implements AutoCloseable {
     private boolean isSetInherited; // this master has not reviewed the in-sync set yet
     private Set<Long> uncleanCandidates = Set.of();
     private long dueNanos;
+    private long reportDueNanos;
     private int undecidedAt =
             UNKNOWN_EPOCH; // epoch of an in-sync set that a request may still change
     private String lastProblem = "";
@@ -142,6 +153,7 @@ public final class RoleKeeper implements AutoCloseable {
         this.broker = broker;
         this.clock = machine.clock();
         this.leaseFromNanos = clock.nanoTime() - config.leaseNanos();
+        this.reportDueNanos = clock.nanoTime() + FIRST_REPORT.toNanos();
         this.handOver = new HandOver(clock);
         this.client = machine.client();
         this.controller = new ControllerClient(client, config.controllers(), clock);
@@ -221,9 +233,30 @@ public final class RoleKeeper implements AutoCloseable {
     private void problem(Exception e) {
         String text = String.valueOf(e.getMessage());
         broker.failingTasks().failed(TASK, text);
+        reportWaiting(text);
         if (!text.equals(lastProblem) && !isClosing) {
             lastProblem = text;
             log.warn("no decision from the controller, trying again why={}", text);
+        }
+    }
+
+    /** A broker without a role has no open port, so the doctor would take it for stopped. */
+    private void reportWaiting(String problem) {
+        if (clock.nanoTime() - reportDueNanos < 0 || isClosing) {
+            return;
+        }
+        reportDueNanos = clock.nanoTime() + WaitingBroker.INTERVAL.toNanos();
+        var report =
+                new WaitingBroker(
+                        identity.brokerName(),
+                        identity.address(),
+                        config.controllers().get(0),
+                        problem);
+        for (String nameServer : broker.nameServersWhileWaiting()) {
+            client.oneway(
+                    nameServer,
+                    RemotingCommand.request(
+                            RequestCode.REPORT_WAITING, CommandHeader.EMPTY, report.toJson()));
         }
     }
 

@@ -20,10 +20,12 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.inspect.Refused;
 import io.apogeemq.remoting.protocol.pop.NotificationRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
+import io.apogeemq.remoting.vitals.RefusalCounts;
 import io.apogeemq.store.MessageReads;
 import java.time.Duration;
 import java.util.Map;
@@ -68,6 +70,7 @@ final class PopGate {
     private final GroupFeature groups;
     private final ReadQuotas quotas;
     private final PopTopics popped;
+    private final RefusalCounts refusals;
     private final LogThrottle warnings;
     private final LongAdder atLimit = new LongAdder();
     private final Map<Connection, Map<String, Prefetcher>> prefetchers =
@@ -86,6 +89,7 @@ final class PopGate {
         this.groups = groups;
         this.quotas = quotas;
         this.popped = popped;
+        this.refusals = host.machine().watch().refusals();
         this.warnings = new LogThrottle(Duration.ofMinutes(1), host.clock());
         this.limits = Limits.of(host.live().values());
         this.choice = Ranking.of(host.live().values(), groups.configs());
@@ -245,6 +249,12 @@ final class PopGate {
     /** Call when a pop finds no {@link #room}. */
     Hold atLimit(PopTopic topic) {
         atLimit.increment();
+        // The pop is answered like one of an empty topic, so no other count sees it.
+        refusals.count(
+                Refused.Subject.of(Refused.Stake.PROGRESS, "POP_MESSAGE", "TOO_MANY_LEASES")
+                        .naming(topic.topic(), topic.group(), ""),
+                topic.payer().owner(),
+                "too many messages are not acknowledged; acknowledge them, or raise maxPopLeasesPerGroup, maxPopLeases or -Xmx");
         long suppressed = warnings.pass();
         if (suppressed != LogThrottle.SUPPRESSED) {
             log.warn(

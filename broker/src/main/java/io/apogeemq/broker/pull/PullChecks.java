@@ -21,6 +21,7 @@ import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
+import io.apogeemq.remoting.vitals.Stakes;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
 import java.util.function.Supplier;
@@ -149,7 +150,8 @@ public final class PullChecks {
                         + pull.consumerGroup()
                         + "] is forbidden for topic["
                         + pull.topic()
-                        + "]: it is paused until 'mqadmin resumeGroup'");
+                        + "]: "
+                        + Stakes.PAUSED);
     }
 
     private EntryFilter filter(

@@ -57,6 +57,7 @@ final class SendProcessor implements RequestProcessor {
 
     private void run(RemotingCommand request, Reply reply, Send.On thread) {
         Send send = current.get().begin(request, reply, thread);
+        reply.concerns(send.header.topic(), send.header.producerGroup());
         try (send) {
             if (!checks.check(send, onAdminThread)) {
                 return;

@@ -12,6 +12,7 @@ import io.apogeemq.remoting.protocol.guard.Identity;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection;
+import io.apogeemq.remoting.protocol.inspect.Vitals;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.route.BrokerData;
@@ -108,6 +109,12 @@ public final class Inspections {
     public AccessState access(String serverAddress) {
         return calls.ask("the state of access control", serverAddress, RequestCode.GET_ACCESS_STATE)
                 .as(AccessState::fromJson);
+    }
+
+    /** What a broker, NameServer or controller refuses, and whether it is well. RocketMQ's servers refuse this. */
+    public Vitals.Report vitals(String serverAddress) {
+        return calls.ask("the vitals", serverAddress, RequestCode.GET_VITALS)
+                .as(body -> WireJson.object(body).as(Vitals.Report.class));
     }
 
     /** The last lines, up to 1 MiB, that a server has logged; for super users. RocketMQ's servers refuse this. */

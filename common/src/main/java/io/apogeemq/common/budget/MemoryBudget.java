@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,7 @@ public final class MemoryBudget {
 
     private final Map<Refusal, Long> refusals = new ConcurrentHashMap<>();
     private final LogThrottle[] warnings = new LogThrottle[Holding.values().length];
+    private final List<Consumer<Refusal>> listeners = new CopyOnWriteArrayList<>();
     private volatile long poolBytes; // written under the monitor
 
     public MemoryBudget(long heapBytes, long directBytes) {
@@ -107,7 +110,13 @@ public final class MemoryBudget {
         return Map.copyOf(refusals);
     }
 
+    /** The listener is called on the thread that meets a limit, and must not block. */
+    public void onRefusal(Consumer<Refusal> listener) {
+        listeners.add(listener);
+    }
+
     Refusal refused(Refusal refusal) {
+        listeners.forEach(it -> it.accept(refusal));
         refusals.merge(
                 refusals.size() < MAX_COUNTED_REFUSALS || refusals.containsKey(refusal)
                         ? refusal

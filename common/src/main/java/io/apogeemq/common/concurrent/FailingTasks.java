@@ -30,19 +30,34 @@ public final class FailingTasks {
     private final Set<String> ended = new ConcurrentSkipListSet<>();
 
     private record Failures(
-            String problem, long count, long sinceMillis, long lastNanos, boolean hasSucceeded) {
+            String problem,
+            long count,
+            long sinceMillis,
+            long firstNanos,
+            long lastNanos,
+            boolean hasSucceeded) {
         Failures withSuccess() {
-            return new Failures(problem, count, sinceMillis, lastNanos, true);
+            return new Failures(problem, count, sinceMillis, firstNanos, lastNanos, true);
         }
 
         Failures followedBy(Failures next) {
             return isOver(next.lastNanos)
                     ? next
-                    : new Failures(next.problem, count + 1, sinceMillis, next.lastNanos, false);
+                    : new Failures(
+                            next.problem,
+                            count + 1,
+                            sinceMillis,
+                            firstNanos,
+                            next.lastNanos,
+                            false);
         }
 
         boolean isOver(long nowNanos) {
             return hasSucceeded && nowNanos - lastNanos >= QUIET_NANOS;
+        }
+
+        boolean hasLasted(Duration time, long nowNanos) {
+            return (hasSucceeded ? lastNanos : nowNanos) - firstNanos >= time.toNanos();
         }
 
         String text() {
@@ -63,7 +78,7 @@ public final class FailingTasks {
     public void failed(String task, String problem) {
         failures.merge(
                 task,
-                new Failures(problem, 1, clock.millis(), clock.nanoTime(), false),
+                new Failures(problem, 1, clock.millis(), clock.nanoTime(), clock.nanoTime(), false),
                 Failures::followedBy);
     }
 
@@ -118,13 +133,19 @@ public final class FailingTasks {
 
     /** The problem of each failing task, by its name. */
     public SortedMap<String, String> problems() {
+        return problemsLasting(Duration.ZERO);
+    }
+
+    /** The same without attempts that have been failing for a shorter time. */
+    public SortedMap<String, String> problemsLasting(Duration time) {
         SortedMap<String, String> all = new TreeMap<>();
         watched.forEach((task, problem) -> all.put(task, problem.get()));
         all.values().removeIf(String::isEmpty);
         long now = clock.nanoTime();
         failures.forEach(
                 (task, known) -> {
-                    if (!known.isOver(now)) {
+                    if (!known.isOver(now)
+                            && (ended.contains(task) || known.hasLasted(time, now))) {
                         all.put(task, known.text());
                     }
                 });

@@ -5,7 +5,6 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.MemoryBudget;
-import io.apogeemq.console.broker.BrokerCensus;
 import io.apogeemq.console.broker.BrokerDirectory;
 import io.apogeemq.console.broker.BrokerPages;
 import io.apogeemq.console.broker.ServersPage;
@@ -32,6 +31,7 @@ import io.apogeemq.http.HttpError;
 import io.apogeemq.http.HttpLimits;
 import io.apogeemq.http.HttpPortUnavailable;
 import io.apogeemq.http.HttpServer;
+import io.apogeemq.remoting.protocol.inspect.Refused;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.time.Duration;
 import java.util.HashSet;
@@ -168,7 +168,8 @@ public final class Console implements AutoCloseable {
                         () -> GroupDirectory.read(admin, roster),
                         it -> it.groups().size(),
                         payer);
-        Cached<BrokerDirectory> brokers = all.cached(FRESH, new BrokerCensus(admin, roster)::take);
+        Cached<BrokerDirectory> brokers =
+                all.cached(FRESH, () -> BrokerDirectory.read(roster.survey()));
         Cached<TopicDirectory> topics =
                 all.cached(
                         FRESH,
@@ -177,7 +178,7 @@ public final class Console implements AutoCloseable {
                         payer);
         new OverviewPage(
                 all,
-                new Doctor(admin, roster.fanout()),
+                new Doctor(roster.survey(), Refused.PATIENCE),
                 brokers,
                 topics,
                 groups,
@@ -189,7 +190,7 @@ public final class Console implements AutoCloseable {
         new TopicChanges(all, admin, roster, topics);
         new TopicPages(all, admin, roster, groups);
         new BrokerPages(all, admin, brokers);
-        new ServersPage(all, admin, roster.fanout());
+        new ServersPage(all, roster.survey());
         new UserPages(all, admin, roster);
         new UserChanges(all, admin, roster);
         MessagingPages.declare(all, admin, roster, groups);

@@ -5,8 +5,10 @@ import static io.apogeemq.gateway.Stubs.assertRefused;
 import static io.apogeemq.gateway.Stubs.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.Code;
+import io.apogeemq.admin.doctor.Doctor;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.AddressSet;
@@ -17,6 +19,7 @@ import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.UserType;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.grpc.Gateway;
 import io.apogeemq.grpc.GatewayConfig;
@@ -38,17 +41,23 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -219,6 +228,51 @@ class GatewayAloneTest {
                 setting,
                 "initAuthenticationUser={\"username\":\"root\",\"password\":\"secret-of-root\"}",
                 "innerClientAuthenticationCredentials={\"accessKey\":\"servers\",\"secretKey\":\"secret-of-servers\"}");
+    }
+
+    @Test
+    void theDoctorSeesWhatItRefusesAndMissesItWhenItStops() {
+        cluster.topic("T", 1, cluster.master("a"));
+        Gateway gateway = gateway(Credentials.NONE, Demand.NOTHING);
+        Stubs client = add(new Stubs(gateway));
+        for (int i = 0; i < 10; i++) {
+            assertCode(Code.TOPIC_NOT_FOUND, client.trySend(message("Absent", "x")));
+        }
+        awaitFinding(
+                gateway.port()
+                        + " has refused SendMessage 10 times with TOPIC_NOT_FOUND (topic Absent");
+
+        opened.remove(gateway);
+        gateway.close();
+        awaitFinding(gateway.port() + " was stopped");
+
+        gateway(Credentials.NONE, Demand.NOTHING);
+        Deadline.await(Duration.ofMillis(200), () -> findings().isEmpty(), this::findings);
+    }
+
+    @Test
+    void theDoctorSeesAnAddressWhoseConnectionsAreTurnedAway() throws IOException {
+        cluster.master("a");
+        EventLoops ofBroker = cluster.servers.loops();
+        Gateway gateway = gateway(Credentials.NONE, Demand.NOTHING, ofBroker);
+        ofBroker.budget().setLimit(Holding.CONNECTIONS, 0);
+        for (int i = 0; i < 10; i++) {
+            new Socket(InetAddress.getLoopbackAddress(), gateway.port()).close();
+        }
+
+        awaitFinding("has refused CONNECTIONS");
+        assertTrue(findings().contains("from address 127.0.0.1"), this::findings);
+    }
+
+    private void awaitFinding(String words) {
+        Deadline.await(Duration.ofMillis(200), () -> findings().contains(words), this::findings);
+    }
+
+    private String findings() {
+        return new Doctor(cluster.admin)
+                .examine().findings().stream()
+                        .map(it -> it.evidence(Locale.ENGLISH))
+                        .collect(Collectors.joining("\n"));
     }
 
     private static Rule from(String address, String topic) {

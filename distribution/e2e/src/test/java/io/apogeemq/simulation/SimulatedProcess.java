@@ -11,7 +11,9 @@ import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.tls.TlsSettings;
 import io.apogeemq.remoting.transport.Connection;
+import io.apogeemq.remoting.vitals.ProcessWatch;
 import io.apogeemq.store.crash.PowerCut;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,6 +31,8 @@ import java.util.function.Consumer;
 /** One life of a program on a simulated host: its clock, its threads and its sockets. */
 final class SimulatedProcess implements Machine, Clock {
     private final MemoryBudget budget = new MemoryBudget(256 << 20, 256 << 20);
+    private ProcessWatch watch; // null until a server asks
+
     private static final long START_MILLIS = 1_800_000_000_000L;
 
     private final Timeline time;
@@ -154,6 +158,14 @@ final class SimulatedProcess implements Machine, Clock {
     @Override
     public Loop loop(String name, Loop.Turn turn, Consumer<Throwable> onFailure) {
         return new SimulatedLoop(name, turn, onFailure);
+    }
+
+    @Override
+    public ProcessWatch watch() {
+        if (watch == null) {
+            watch = new ProcessWatch(this, budget(), TlsSettings.DEFAULT);
+        }
+        return watch;
     }
 
     @Override

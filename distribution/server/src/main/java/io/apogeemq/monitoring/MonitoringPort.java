@@ -57,6 +57,7 @@ public final class MonitoringPort implements AutoCloseable {
                         () -> servers.health().get().isReady(),
                         out -> {
                             new BudgetMetrics(loops.budget()).collect(out);
+                            new VitalsMetrics(loops.watch()).collect(out);
                             servers.metrics().collect(out);
                         });
         this.routes =

@@ -2,6 +2,7 @@ package io.apogeemq.server;
 
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.broker.access.UserSources;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.GrpcKeys;
 import io.apogeemq.broker.config.MetricsKeys;
@@ -109,6 +110,13 @@ public final class BrokerMain implements ServerProgram {
         }
         values.notice().ifPresent(log::warn);
         EventLoops loops = start.parts().add(ioThreads(values, start.warnings()::add));
+        TlsStart.rehearse(
+                loops,
+                () ->
+                        checked(
+                                start,
+                                start.withNameServers(
+                                        start::brokerSettings, BrokerConfigKeys.NAMESRV_ADDR)));
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, STARTING));
         monitoring.open(values, MetricsKeys.PORT);
         BrokerServer server = start.parts().add(new BrokerServer(config, loops));
@@ -127,6 +135,14 @@ public final class BrokerMain implements ServerProgram {
         }
         lines.addAll(ServerProgram.accessLine(values, AccessConfig.of(values).summary()));
         return lines;
+    }
+
+    /** Throws what a start would throw for these settings, and for the files of users that they name. */
+    static ConfigValues checked(Start start, ConfigValues values) {
+        new UserSources(
+                BrokerConfig.of(values, Optional.of(start.brokerFile()), start.stateDir())
+                        .values());
+        return values;
     }
 
     /** The effective settings as {@code key=value}, including derived defaults. */

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.commons.cli.Options;
 
 /** Runs a controller as a process of its own. */
@@ -51,9 +52,11 @@ public final class ControllerMain implements ServerProgram {
     public List<String> run(Start start) {
         Path usual = start.home().resolve("conf").resolve("controller.conf");
         Optional<Path> file = start.configFile().or(() -> Optional.of(usual).filter(Files::exists));
-        NamesrvConfig config =
-                NamesrvConfig.resolve(
-                        start.home(), file, start.environment(), start.line().getArgList());
+        Supplier<NamesrvConfig> reading =
+                () ->
+                        NamesrvConfig.resolve(
+                                start.home(), file, start.environment(), start.line().getArgList());
+        NamesrvConfig config = reading.get();
         start.warnings().check(config.values());
         List<String> lines = new ArrayList<>();
         if (start.line().hasOption("p")) {
@@ -73,6 +76,7 @@ public final class ControllerMain implements ServerProgram {
                                         EventLoops.Transport.AUTO,
                                         config.values(),
                                         start.warnings()::add));
+        TlsStart.rehearse(loops, () -> reading.get().values());
         MonitoringPort monitoring =
                 start.parts().add(new MonitoringPort(loops, "reading the Raft log"));
         monitoring.open(config.values(), METRICS_PORT, CONTROLLER_METRICS_PORT);

@@ -6,6 +6,7 @@ import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.commons.cli.Options;
 
 /** Runs a NameServer as a process. */
@@ -44,12 +45,14 @@ public final class NamesrvMain implements ServerProgram {
 
     @Override
     public List<String> run(Start start) {
-        NamesrvConfig config =
-                NamesrvConfig.resolve(
-                        start.home(),
-                        start.configFile(),
-                        start.environment(),
-                        start.line().getArgList());
+        Supplier<NamesrvConfig> reading =
+                () ->
+                        NamesrvConfig.resolve(
+                                start.home(),
+                                start.configFile(),
+                                start.environment(),
+                                start.line().getArgList());
+        NamesrvConfig config = reading.get();
         start.warnings().checkNameServer(config.values());
         List<String> lines = new ArrayList<>();
         if (start.line().hasOption("p")) {
@@ -72,6 +75,7 @@ public final class NamesrvMain implements ServerProgram {
                                         EventLoops.Transport.AUTO,
                                         config.values(),
                                         start.warnings()::add));
+        TlsStart.rehearse(loops, () -> reading.get().values());
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, "starting"));
         monitoring.open(config.values(), NamesrvConfig.METRICS_PORT);
         NamesrvServer server = start.parts().add(new NamesrvServer(config, loops));

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.commons.cli.Options;
 
 /** Runs the gRPC gateway as a process of its own, with the command line of RocketMQ's proxy. */
@@ -59,7 +60,9 @@ public final class ProxyMain implements ServerProgram {
 
     @Override
     public List<String> run(Start start) {
-        ConfigValues values = start.withNameServers(() -> resolver(start), ProxyKeys.NAMESRV_ADDR);
+        ConfigValues values =
+                start.withNameServers(
+                        () -> resolver(start, start.warnings()::add), ProxyKeys.NAMESRV_ADDR);
         values.notice().ifPresent(start.warnings()::add);
         List<String> lines = new ArrayList<>();
         if (start.line().hasOption("p")) {
@@ -98,6 +101,12 @@ public final class ProxyMain implements ServerProgram {
                                         EventLoops.Transport.AUTO,
                                         values,
                                         start.warnings()::add));
+        TlsStart.rehearse(
+                loops,
+                () ->
+                        start.withNameServers(
+                                () -> resolver(start, shownAtTheStart -> {}),
+                                ProxyKeys.NAMESRV_ADDR));
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, "loading gRPC"));
         monitoring.open(values, ProxyKeys.METRICS_PORT);
         lines.addAll(
@@ -116,17 +125,13 @@ public final class ProxyMain implements ServerProgram {
         return lines;
     }
 
-    private static ConfigResolver resolver(Start start) {
+    private static ConfigResolver resolver(Start start, Consumer<String> warn) {
         ConfigResolver resolver = ProxyKeys.SCHEMA.resolver();
         Optional.ofNullable(start.line().getOptionValue("pc"))
                 .map(Path::of)
                 .or(start::configFile)
                 .or(() -> ProxyFile.find(start))
-                .ifPresent(
-                        file ->
-                                resolver.file(
-                                        file.toString(),
-                                        ProxyFile.settings(file, start.warnings()::add)));
+                .ifPresent(file -> resolver.file(file.toString(), ProxyFile.settings(file, warn)));
         if (start.line().hasOption("pm")) {
             resolver.option("-pm", ProxyKeys.MODE, start.line().getOptionValue("pm"));
         }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -178,6 +179,11 @@ public final class StandaloneServer implements AutoCloseable {
                         String.join(";", all),
                         BrokerConfigKeys.EMBEDDED_NAMESRV_ADDR.name(),
                         all.get(0)));
+    }
+
+    /** See {@link TlsStart#rehearse}. */
+    void rehearse(Supplier<ConfigValues> reading) {
+        TlsStart.rehearse(loops, reading);
     }
 
     /** For other servers of this process. */

@@ -10,6 +10,7 @@ import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.remoting.transport.EventLoops.Transport;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Reads the TLS settings of a process and tries its certificates, so that a mistake shows at the start.
@@ -66,5 +67,10 @@ final class TlsStart {
             }
             warn.accept("TLS is refused until this is mended: " + e.getMessage());
         }
+    }
+
+    /** Lets the doctor find out whether the process would start with its files as they are then. */
+    static void rehearse(EventLoops loops, Supplier<ConfigValues> reading) {
+        loops.watch().rehearsal().readSettingsBy(() -> settings(reading.get()));
     }
 }

@@ -20,6 +20,7 @@ import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONTROLLER_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_RECENT_LOG;
 import static io.apogeemq.remoting.code.RequestCode.GET_STORE_HISTORY;
+import static io.apogeemq.remoting.code.RequestCode.GET_VITALS;
 import static io.apogeemq.remoting.code.RequestCode.RAFT_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONTROLLER_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.WHO_AM_I;
@@ -32,6 +33,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RecentLog;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestTimes;
+import io.apogeemq.remoting.server.VitalsRequests;
 import java.util.concurrent.Executor;
 
 /**
@@ -50,6 +52,7 @@ record ControllerRequests(
     ProcessorTable table(
             Guard guard,
             AccessRequests access,
+            VitalsRequests vitals,
             Executor commands,
             Executor raftCalls,
             RequestTimes times) {
@@ -73,6 +76,7 @@ record ControllerRequests(
                 .on(CONTROLLER_STATUS, raft::serve, SERVER, raftCalls)
                 .on(RAFT_MESSAGE, raft::serve, SERVER, raftCalls)
                 .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE, commands)
+                .on(GET_VITALS, vitals::show, VitalsRequests.PERMISSION, commands)
                 .on(GET_RECENT_LOG, RecentLog::serve, RecentLog.PERMISSION, commands)
                 .on(WHO_AM_I, access::whoAmI, AccessRequests.WHO_AM_I)
                 .build();

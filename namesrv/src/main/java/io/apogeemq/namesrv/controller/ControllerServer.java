@@ -16,6 +16,7 @@ import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.RequestTimes;
+import io.apogeemq.remoting.server.VitalsRequests;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -133,10 +134,12 @@ public final class ControllerServer implements AutoCloseable {
                         getConfig,
                         updateConfig);
         RequestTimes times = new RequestTimes();
+        var vitals =
+                new VitalsRequests(machine.watch(), machine.clock(), this::health, Optional::empty);
         var access = new AccessRequests(guard, config.server().bindAddress());
         part(machine.server(
                         config.server(),
-                        requests.table(guard, access, commands, raftCalls, times),
+                        requests.table(guard, access, vitals, commands, raftCalls, times),
                         elections))
                 .start();
         raft.start(elections);

@@ -1,9 +1,15 @@
 package io.apogeemq.namesrv.route;
 
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
+import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
+import io.apogeemq.remoting.protocol.inspect.WaitingBroker;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.vitals.RecentReports;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -16,7 +22,12 @@ import java.util.TreeMap;
  * <p>Threads: io, without a lock; {@link #gone} on the admin executor.
  */
 public final class ClusterProcessor {
+    private static final int MAX_WAITING = 256;
+    private static final int MAX_REPORT_BYTES = 4096;
+
     private final RouteTable routes;
+    private final RecentReports<WaitingBroker> waiting =
+            new RecentReports<>(Clock.SYSTEM, MAX_WAITING, WaitingBroker.INTERVAL.multipliedBy(3));
 
     /** Answers from this table. */
     public ClusterProcessor(RouteTable routes) {
@@ -35,7 +46,26 @@ public final class ClusterProcessor {
 
     /** GET_GONE_BROKERS (30087). */
     public void gone(RemotingCommand request, Reply reply) {
+        reply.succeedWith(
+                new GoneBrokers(
+                        routes.gone().names(),
+                        waiting.all().stream().map(RecentReports.Aged::report).toList()));
+    }
+
+    /** The same for strangers, who learn nothing of controllers. */
+    public void goneNames(RemotingCommand request, Reply reply) {
         reply.succeedWith(routes.gone());
+    }
+
+    /** REPORT_WAITING (30125). */
+    public void noteWaiting(RemotingCommand request, Reply reply) {
+        if (request.body().readableBytes() > MAX_REPORT_BYTES) {
+            throw RequestRefused.invalid(
+                    "the report of a waiting broker has at most " + MAX_REPORT_BYTES + " bytes");
+        }
+        WaitingBroker broker = WireJson.object(request.bodyBytes()).as(WaitingBroker.class);
+        waiting.put(broker.address(), broker);
+        reply.succeed();
     }
 
     /** GET_BROKER_MEMBER_GROUP (901); an unknown group has no members. */

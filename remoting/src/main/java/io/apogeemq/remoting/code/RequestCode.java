@@ -665,6 +665,15 @@ public final class RequestCode {
     /** Admin tool to any server: the end of the log of its process. */
     public static final int GET_RECENT_LOG = 30_122;
 
+    /** Ours: what a server refuses, whether its tasks are well, and whether it would start again. */
+    public static final int GET_VITALS = 30_123;
+
+    /** Ours: a gateway in a process of its own tells a broker its vitals. */
+    public static final int REPORT_GATEWAY = 30_124;
+
+    /** Ours: a broker without a role tells a name server what it waits for. */
+    public static final int REPORT_WAITING = 30_125;
+
     /** Admin tool to broker: messages by key, also those that wait, and in all topics. */
     public static final int FIND_MESSAGES = 30_140;
 

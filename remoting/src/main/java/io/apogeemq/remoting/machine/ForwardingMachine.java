@@ -11,6 +11,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.tls.TlsServer;
+import io.apogeemq.remoting.vitals.ProcessWatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -48,6 +49,11 @@ public abstract class ForwardingMachine implements Machine {
     @Override
     public MemoryBudget budget() {
         return inner.budget();
+    }
+
+    @Override
+    public ProcessWatch watch() {
+        return inner.watch();
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.tls.TlsServer;
 import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.remoting.vitals.ProcessWatch;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -52,6 +53,9 @@ public interface Machine extends Loops {
 
     /** What peers may make this process keep. */
     MemoryBudget budget();
+
+    /** What this process notices about itself. */
+    ProcessWatch watch();
 
     /** A pool of threads with a bounded queue. */
     Workers workers(String name, int threads, int queueCapacity);

@@ -18,6 +18,7 @@ import io.apogeemq.remoting.tls.TlsClient;
 import io.apogeemq.remoting.tls.TlsMode;
 import io.apogeemq.remoting.tls.TlsServer;
 import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.remoting.vitals.ProcessWatch;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -37,6 +38,11 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
     @Override
     public MemoryBudget budget() {
         return ioThreads.budget();
+    }
+
+    @Override
+    public ProcessWatch watch() {
+        return ioThreads.watch();
     }
 
     @Override

@@ -6,14 +6,21 @@ import io.apogeemq.common.budget.Refusal;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.access.Signers;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.command.SerializeType;
+import io.apogeemq.remoting.protocol.inspect.Refused.Stake;
+import io.apogeemq.remoting.protocol.inspect.Refused.Subject;
 import io.apogeemq.remoting.server.RequestTimes.Result;
 import io.apogeemq.remoting.transport.ChannelConnection;
 import io.apogeemq.remoting.transport.Connection;
+import io.apogeemq.remoting.vitals.RefusalCounts;
+import io.apogeemq.remoting.vitals.RequestNames;
+import io.apogeemq.remoting.vitals.Stakes;
 import io.netty.buffer.ByteBuf;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -55,12 +62,14 @@ final class ChannelReply implements Reply {
 
     private final ChannelConnection connection;
     private final AtomicInteger inFlight;
+    private final RefusalCounts refusals; // null: not counted
     private final int code;
     private final int opaque;
     private final SerializeType encoding;
     private final boolean wanted;
     private final int deferredBytes;
     private volatile int state;
+    private RemotingCommand beingRead; // confined to the io thread; null once its buffer is reused
 
     // written by the io thread, before it passes the reply on
     private RequestTimes times; // null: not timed
@@ -69,9 +78,17 @@ final class ChannelReply implements Reply {
     private boolean isSupported;
     private boolean isLongPolling;
     private Rights rights = Rights.ALL;
+    private String topic = "";
+    private String group = "";
     private Account payer; // set when it is deferred, since the rights may be granted later
 
-    ChannelReply(RemotingCommand request, ChannelConnection connection, AtomicInteger inFlight) {
+    ChannelReply(
+            RemotingCommand request,
+            ChannelConnection connection,
+            AtomicInteger inFlight,
+            RefusalCounts refusals) {
+        this.refusals = refusals;
+        this.beingRead = request;
         this.connection = connection;
         this.inFlight = inFlight;
         this.code = request.code();
@@ -119,6 +136,9 @@ final class ChannelReply implements Reply {
             countDeferred(-1);
         }
         rights.answered(response);
+        if (!Stakes.isResult(response.code()) && refusals != null) {
+            countRefusal(response);
+        }
         if (times != null) {
             timer.answered(times, kind(response, before == DEFERRED), startNanos);
         }
@@ -128,6 +148,42 @@ final class ChannelReply implements Reply {
         }
         response.answer(opaque, encoding);
         connection.send(response);
+    }
+
+    @Override
+    public void concerns(String topic, String group) {
+        this.topic = topic;
+        this.group = group;
+    }
+
+    void forgetRequest() {
+        beingRead = null;
+    }
+
+    private void countRefusal(RemotingCommand response) {
+        RequestNames names =
+                connection.isOnIoThread() && beingRead != null
+                        ? RequestNames.of(beingRead)
+                        : new RequestNames(topic, group, "");
+        boolean isForwarded = !names.forwardedFor().isEmpty();
+        if (isForwarded && (RequestCode.carriesMessages(code) || code == RequestCode.POP_MESSAGE)) {
+            return; // the gateway tries again, and counts what its client gets in the end
+        }
+        Optional<Stake> stake =
+                Stakes.of(code, response.code(), response.remark(), names.topic(), names.group());
+        if (stake.isPresent()) {
+            String peer = connection.remoteAddress().getHostString();
+            refusals.count(
+                    new Subject(
+                            stake.get(),
+                            RequestCode.nameOf(code),
+                            ResponseCode.nameOf(response.code()),
+                            names.topic(),
+                            names.group(),
+                            rights.user()),
+                    isForwarded ? names.forwardedFor() + " via " + peer : peer,
+                    response.remark());
+        }
     }
 
     private long kind(RemotingCommand response, boolean wasDeferred) {
@@ -153,6 +209,8 @@ final class ChannelReply implements Reply {
             RemotingCommand request, Predicate<Runnable> queue, RequestProcessor next) {
         Account account = account();
         int bytes = request.receivedBytes();
+        var names = RequestNames.of(request);
+        concerns(names.topic(), names.group());
         RemotingCommand kept = kept(request);
         if (!account.tryTake(Holding.FRAMES, bytes)) {
             kept.release();

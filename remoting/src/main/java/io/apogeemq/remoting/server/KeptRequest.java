@@ -5,6 +5,7 @@ import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.command.Unpacker;
+import io.apogeemq.remoting.vitals.RequestNames;
 import io.netty.util.internal.PlatformDependent;
 
 /**
@@ -24,6 +25,8 @@ public final class KeptRequest {
     private final Charge charge;
 
     public KeptRequest(RemotingCommand request, Reply reply, Account payer) {
+        var names = RequestNames.of(request);
+        reply.concerns(names.topic(), names.group());
         this.packed = request.pack();
         this.reply = reply;
         this.charge = payer.chargeAnyway(Holding.WAITING_SENDS, memoryBytes(request));

@@ -45,7 +45,7 @@ public final class RemotingServer implements Server {
             ConnectionListener listener) {
         this.config = config;
         this.loops = loops;
-        this.dispatcher = new RequestDispatcher(processors, listener);
+        this.dispatcher = new RequestDispatcher(processors, listener, loops.watch().refusals());
         this.spare = new SpareConnections(dispatcher);
     }
 
@@ -137,6 +137,7 @@ public final class RemotingServer implements Server {
     private boolean admit(Channel channel) {
         if (loops.accepted().incrementAndGet() > config.maxConnections()) {
             loops.accepted().decrementAndGet();
+            loops.watch().refusals().countSurplusConnection(channel.remoteAddress());
             if (rejecting.compareAndSet(false, true)) {
                 log.warn(
                         "connection limit reached, rejecting new connections; raise -Xmx and ulimit -n"

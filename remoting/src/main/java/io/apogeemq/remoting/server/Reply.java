@@ -87,6 +87,9 @@ public interface Reply {
     /** Notes that the request waits for an event, so that its time says nothing about the server. */
     default void markLongPolling() {}
 
+    /** Names the request for the count of refusals, if it may be refused after its processor has returned. */
+    default void concerns(String topic, String group) {}
+
     /** False for a one-way request: answers are dropped. */
     boolean isWanted();
 

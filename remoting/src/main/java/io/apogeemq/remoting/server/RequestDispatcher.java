@@ -7,9 +7,11 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFieldException;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.inspect.Refused.Stake;
 import io.apogeemq.remoting.server.ProcessorTable.Route;
 import io.apogeemq.remoting.transport.ChannelConnection;
 import io.apogeemq.remoting.transport.RequestReceiver;
+import io.apogeemq.remoting.vitals.RefusalCounts;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,12 +32,20 @@ public final class RequestDispatcher implements RequestReceiver {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicInteger waitingForTurns = new AtomicInteger();
     private final ThreadLocal<ReadTimer> timers = ThreadLocal.withInitial(ReadTimer::new);
+    private final RefusalCounts refusals; // null in a client
     private volatile ProcessorTable processors;
     private volatile ConnectionListener listener;
     private volatile boolean draining;
 
-    /** Creates a dispatcher for all connections of a server or client. */
+    /** Creates a dispatcher for all connections of a client. */
     public RequestDispatcher(ProcessorTable processors, ConnectionListener listener) {
+        this(processors, listener, null);
+    }
+
+    /** The same for a server, which counts what it refuses. */
+    public RequestDispatcher(
+            ProcessorTable processors, ConnectionListener listener, RefusalCounts refusals) {
+        this.refusals = refusals;
         this.processors = processors;
 
         this.listener = listener;
@@ -71,6 +81,18 @@ public final class RequestDispatcher implements RequestReceiver {
         listener.onClose(connection);
     }
 
+    /** A peer that never spoke the protocol is usually a probe. */
+    @Override
+    public void onBadFrame(ChannelConnection connection, boolean isFirst, String problem) {
+        if (refusals != null) {
+            refusals.countConnection(
+                    isFirst ? Stake.NOTHING : Stake.MESSAGES,
+                    "BAD_FRAME",
+                    connection.remoteAddress(),
+                    problem);
+        }
+    }
+
     @Override
     public void publish() {
         processors.publish();
@@ -85,13 +107,14 @@ public final class RequestDispatcher implements RequestReceiver {
 
     @Override
     public void onRequest(RemotingCommand request, ChannelConnection connection) {
-        ChannelReply reply = new ChannelReply(request, connection, inFlight);
+        ChannelReply reply = new ChannelReply(request, connection, inFlight, refusals);
         ProcessorTable table = processors;
         Route route = table.route(request.code());
         if (table.times() != null) {
             reply.time(table.times(), timers.get(), route != null);
         }
         serve(route, request, reply, connection);
+        reply.forgetRequest();
         reply.countIfDeferred();
     }
 

@@ -6,9 +6,11 @@ import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.remoting.tls.ServerTls.ClientCertificate;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +49,7 @@ public final class TlsServer implements AutoCloseable {
     private final OpenHandshakes handshakes;
     private final BoundedExecutor thread;
     private final LogThrottle failures = new LogThrottle(LOG_INTERVAL, Clock.SYSTEM);
+    private volatile BiConsumer<SocketAddress, String> onRefusal = (peer, reason) -> {};
     private ServerContexts contexts; // guarded by this; null: not needed so far
 
     public TlsServer(TlsSettings settings) {
@@ -155,8 +158,14 @@ public final class TlsServer implements AutoCloseable {
         return thread.tryExecute(task);
     }
 
+    /** The listener gets each peer that is not accepted, and the reason. It must not block. */
+    public void onRefusal(BiConsumer<SocketAddress, String> listener) {
+        onRefusal = listener;
+    }
+
     /** Logs why a peer was not accepted, unless another was logged just now. */
     void refused(Channel channel, String reason) {
+        onRefusal.accept(channel.remoteAddress(), reason);
         long suppressed = failures.pass();
         if (suppressed != LogThrottle.SUPPRESSED) {
             log.warn(

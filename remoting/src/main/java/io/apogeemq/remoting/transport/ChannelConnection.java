@@ -187,6 +187,11 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         return channel.eventLoop();
     }
 
+    /** Whether the caller runs on the io thread of this connection. */
+    public boolean isOnIoThread() {
+        return channel.eventLoop().inEventLoop();
+    }
+
     @Override
     public void holdAnswers(Runnable work) {
         handling = true;
@@ -418,6 +423,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
                 }
             }
         } catch (CorruptFrameException e) {
+            receiver.onBadFrame(this, frames == 0, e.getMessage());
             log.info(
                     "closing a connection that does not speak the protocol peer={} reason={}",
                     remoteAddress,

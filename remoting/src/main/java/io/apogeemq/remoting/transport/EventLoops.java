@@ -1,10 +1,13 @@
 package io.apogeemq.remoting.transport;
 
 import io.apogeemq.common.budget.MemoryBudget;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.protocol.inspect.Refused.Stake;
 import io.apogeemq.remoting.tls.ClientTls;
 import io.apogeemq.remoting.tls.TlsClient;
 import io.apogeemq.remoting.tls.TlsServer;
 import io.apogeemq.remoting.tls.TlsSettings;
+import io.apogeemq.remoting.vitals.ProcessWatch;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -54,6 +57,7 @@ public final class EventLoops implements AutoCloseable {
     private final Queue<IoThreadState> ioThreadStates = new ConcurrentLinkedQueue<>();
     private final AtomicInteger accepted = new AtomicInteger();
     private final MemoryBudget budget;
+    private final ProcessWatch watch;
     private final TlsServer tls;
     private final ClientTls clientTls;
     private final Optional<TlsClient> tlsClient;
@@ -86,7 +90,11 @@ public final class EventLoops implements AutoCloseable {
             MemoryBudget budget,
             TlsSettings tlsSettings) {
         this.budget = budget;
+        this.watch = new ProcessWatch(Clock.SYSTEM, budget, tlsSettings);
         this.tls = new TlsServer(tlsSettings);
+        tls.onRefusal(
+                (peer, reason) ->
+                        watch.refusals().countConnection(Stake.PROGRESS, "TLS", peer, reason));
         this.clientTls = tlsSettings.client();
         this.tlsClient =
                 clientTls.isEnabled() ? Optional.of(new TlsClient(clientTls)) : Optional.empty();
@@ -123,6 +131,11 @@ public final class EventLoops implements AutoCloseable {
     /** What the peers of all servers on these threads may make them keep. */
     public MemoryBudget budget() {
         return budget;
+    }
+
+    /** What all servers on these threads notice about themselves. */
+    public ProcessWatch watch() {
+        return watch;
     }
 
     /** The transport in use, never {@link Transport#AUTO}. */

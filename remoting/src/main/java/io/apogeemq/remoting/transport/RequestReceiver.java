@@ -21,4 +21,7 @@ public interface RequestReceiver {
 
     /** A connection was closed, for whatever reason. Called once, on its io thread. */
     void onClose(ChannelConnection connection);
+
+    /** A connection is closed for a frame that is too large or malformed. Called on its io thread. */
+    default void onBadFrame(ChannelConnection connection, boolean isFirst, String problem) {}
 }

@@ -6,6 +6,7 @@ import io.apogeemq.common.budget.Holding;
 import io.apogeemq.grpc.cluster.Cluster;
 import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.remoting.protocol.Forwarded;
+import io.apogeemq.remoting.protocol.inspect.Refused.Subject;
 import io.grpc.Metadata;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -135,8 +136,10 @@ final class Peer {
         return account;
     }
 
-    void countRefused(Code code) {
-        shared.countRefused(code);
+    void countRefused(Subject subject, String clientId, String text) {
+        String host = ((InetSocketAddress) channel.remoteAddress()).getHostString();
+        shared.countRefused(
+                subject, clientId.isEmpty() ? host : host + " (" + clientId + ")", text);
     }
 
     long bytesInUse() {

@@ -1,10 +1,12 @@
 package io.apogeemq.grpc.call;
 
-import apache.rocketmq.v2.Code;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.grpc.cluster.BrokerConnections;
 import io.apogeemq.grpc.cluster.Cluster;
+import io.apogeemq.remoting.protocol.inspect.Refused.Subject;
+import io.apogeemq.remoting.vitals.RefusalCounts;
+import io.apogeemq.remoting.vitals.Stakes;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
@@ -37,6 +39,7 @@ public final class Peers {
     final Connector connector;
     final Workers workers;
     final MemoryBudget budget;
+    private final RefusalCounts refusals;
     final int maxRequestBytes;
     final AtomicInteger uploadsInTurn = new AtomicInteger();
     private final ConcurrentMap<Ends, Peer> open = new ConcurrentHashMap<>();
@@ -51,11 +54,13 @@ public final class Peers {
             Connector connector,
             Workers workers,
             MemoryBudget budget,
+            RefusalCounts refusals,
             int maxRequestBytes) {
         this.cluster = cluster;
         this.connector = connector;
         this.workers = workers;
         this.budget = budget;
+        this.refusals = refusals;
         this.maxRequestBytes = maxRequestBytes;
     }
 
@@ -101,9 +106,10 @@ public final class Peers {
         return open.size();
     }
 
-    void countRefused(Code code) {
-        if (code != Code.MESSAGE_NOT_FOUND) {
-            refusedCalls.merge(code.name(), 1L, Long::sum);
+    void countRefused(Subject subject, String client, String text) {
+        refusedCalls.merge(subject.reason(), 1L, Long::sum);
+        if (!text.endsWith(Stakes.PAUSED)) {
+            refusals.count(subject, client, text);
         }
     }
 

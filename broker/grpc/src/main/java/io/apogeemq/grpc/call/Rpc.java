@@ -4,6 +4,8 @@ import apache.rocketmq.v2.Code;
 import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.protocol.Forwarded;
+import io.apogeemq.remoting.protocol.inspect.Refused.Stake;
+import io.apogeemq.remoting.protocol.inspect.Refused.Subject;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -22,7 +24,7 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
     private Call call; // null, as the handler, if it was not admitted
     private StreamHandler<Q> handler;
     private Uploads.Upload upload; // null unless it was admitted, and has one request
-    private Q request; // the only one, until the client has finished
+    private Q request; // the only one, until the call ends
     private long unwantedBytes;
     private boolean hasSentHeaders;
     private boolean isClosed;
@@ -101,13 +103,12 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
             complete();
             return;
         }
-        Q only = request;
-        request = null;
+
         try {
-            if (only == null) {
+            if (request == null) {
                 throw new Refusal(Code.BAD_REQUEST, "the call has no request");
             }
-            handler.onRequest(only);
+            handler.onRequest(request);
         } catch (RuntimeException e) {
             refuse(e);
         }
@@ -132,6 +133,7 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
 
     private void end(boolean isDelivered) {
         isClosed = true;
+        request = null;
         peer.addUnwanted(-unwantedBytes);
         if (call != null) {
             call.markOver();
@@ -186,9 +188,16 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
     }
 
     private void count(Refusal refusal) {
-        if (!isClosed) {
-            peer.countRefused(refusal.code());
+        if (isClosed || refusal.code() == Code.MESSAGE_NOT_FOUND) {
+            return;
         }
+        String method = stream.getMethodDescriptor().getBareMethodName();
+        Stake stake = "SendMessage".equals(method) ? Stake.MESSAGES : Stake.PROGRESS;
+        CallNames names = CallNames.of(request);
+        peer.countRefused(
+                new Subject(stake, method, refusal.code().name(), names.topic(), names.group(), ""),
+                call == null ? "" : call.client().id(),
+                refusal.getMessage());
     }
 
     private void close(io.grpc.Status status) {

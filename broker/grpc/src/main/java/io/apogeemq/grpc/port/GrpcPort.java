@@ -78,6 +78,9 @@ public final class GrpcPort implements AutoCloseable {
             return true;
         }
         countClosed();
+        if (!hasRoom) {
+            loops.watch().refusals().countSurplusConnection(accepted.remoteAddress());
+        }
         long suppressed = hasRoom ? LogThrottle.SUPPRESSED : rejections.pass();
         if (suppressed != LogThrottle.SUPPRESSED) {
             log.warn(

@@ -11,15 +11,13 @@ import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.group.ConsumeType;
-import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.inspect.SubscriptionCamps;
 import io.apogeemq.remoting.protocol.lag.Symptom;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -86,6 +84,9 @@ final class GroupSymptoms {
         if (isStalled(group, lags)) {
             found.add(Symptom.STALLED);
         }
+        if (found.isEmpty() && isTooSlow(group, lags)) {
+            found.add(Symptom.TOO_SLOW);
+        }
         return found;
     }
 
@@ -114,29 +115,28 @@ final class GroupSymptoms {
 
     private static boolean disagree(
             List<ConsumerMember> members, ConsumerGroup group, List<TopicLag> lags) {
-        Set<Map<String, String>> camps =
-                members.stream()
-                        .map(GroupSymptoms::filters)
-                        .filter(it -> !it.isEmpty())
-                        .collect(Collectors.toSet());
-        Set<String> subscribed = new HashSet<>();
-        camps.forEach(it -> subscribed.addAll(it.keySet()));
-        boolean sharesQueues =
-                !group.isBroadcasting()
-                        && group.consumeType() != ConsumeType.CONSUME_POP
-                        && lags.stream().noneMatch(TopicLag::isPopping);
-        long filters = camps.stream().flatMap(it -> it.entrySet().stream()).distinct().count();
-        return filters > subscribed.size()
-                || (sharesQueues && camps.size() > 1)
-                || members.stream().map(ConsumerMember::isBroadcasting).distinct().count() > 1;
+        var camps = new SubscriptionCamps();
+        members.forEach(
+                it -> camps.add(it.clientId(), it.subscriptions().values(), it.isBroadcasting()));
+        boolean pulls = !group.isBroadcasting() && group.consumeType() != ConsumeType.CONSUME_POP;
+        return camps.disagree(
+                topic ->
+                        pulls
+                                && lags.stream()
+                                        .noneMatch(
+                                                it -> it.isPopping() && it.topic().equals(topic)));
     }
 
-    private static Map<String, String> filters(ConsumerMember member) {
-        return member.subscriptions().values().stream()
-                .filter(it -> !TopicName.isRetry(it.topic()))
-                .collect(
-                        Collectors.toMap(
-                                SubscriptionData::topic, SubscriptionData::normalExpression));
+    /** The pace is that of the last minute, so it says nothing about members that have just come. */
+    private boolean isTooSlow(ConsumerGroup group, List<TopicLag> lags) {
+        return lags.stream()
+                        .filter(it -> !it.isPaused() && it.lag().isTooSlow(PATIENCE.toMillis()))
+                        .anyMatch(
+                                it ->
+                                        topics.find(it.topic())
+                                                .filter(TopicConfig::isReadable)
+                                                .isPresent())
+                && stalls.sample(group).connectedMillis() >= 2 * PATIENCE.toMillis();
     }
 
     /** A topic that is closed altogether is moving, or has moved. */

@@ -1,7 +1,9 @@
 package io.apogeemq.admin.cluster;
 
 import io.apogeemq.admin.CommandFailed;
-import io.apogeemq.admin.doctor.ServerSurvey;
+import io.apogeemq.admin.doctor.ClusterSurvey;
+import io.apogeemq.admin.doctor.Quorum;
+import io.apogeemq.admin.doctor.Topology;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.output.IndentedJson;
@@ -110,7 +112,7 @@ final class Bundle implements AutoCloseable {
         summary.add("time: " + Instant.now());
         summary.add("mqadmin: " + build());
         summary.add("NameServers: " + admin.connections().nameServers().addresses());
-        ServerSurvey.Found found = new ServerSurvey(admin, fanout).find();
+        Topology found = new ClusterSurvey(admin, fanout).topology();
         noteUnregistered(found);
         List<Server> servers = servers(found);
         try {
@@ -133,14 +135,10 @@ final class Bundle implements AutoCloseable {
     }
 
     /** NameServers forget a dead broker at once. Controllers know every member. */
-    private void noteUnregistered(ServerSurvey.Found found) {
+    private void noteUnregistered(Topology found) {
         List<String> registered =
                 found.registry().brokers().stream().map(BrokerNode::address).toList();
-        Stream<String> lost =
-                found.registry().reachable().stream()
-                        .flatMap(it -> Asked.of(it, () -> inspections.goneAt(it)).answer().stream())
-                        .flatMap(it -> it.names().stream())
-                        .map(GoneBrokers.Name::address);
+        Stream<String> lost = found.lost().values().stream().map(GoneBrokers.Name::address);
         Stream<String> members =
                 found.controllers().stream()
                         .flatMap(it -> it.elections().answer().stream())
@@ -159,7 +157,7 @@ final class Bundle implements AutoCloseable {
         }
     }
 
-    private List<Server> servers(ServerSurvey.Found found) {
+    private List<Server> servers(Topology found) {
         List<Server> all = new ArrayList<>();
         found.registry().answers().forEach(it -> all.add(nameServer(it)));
         found.controllers()
@@ -178,7 +176,7 @@ final class Bundle implements AutoCloseable {
         return new Server("nameserver_" + address, brokers, files);
     }
 
-    private Server controller(Asked<?> member, ServerSurvey.Quorum quorum) {
+    private Server controller(Asked<?> member, Quorum quorum) {
         String address = member.server();
         var files = ofEveryServer(address);
         files.put("settings.txt", () -> rows(admin.controllers().config(address)));

@@ -1,10 +1,8 @@
 package io.apogeemq.admin.doctor;
 
-import io.apogeemq.admin.doctor.ClusterFacts.ControllerFacts;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.admin.operation.BrokerUsers;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
@@ -28,12 +26,12 @@ final class AccessSurvey {
         this.fanout = fanout;
     }
 
-    List<AccessFacts> access(
-            Registry registry, List<BrokerFacts> brokers, List<ControllerFacts> controllers) {
+    List<AccessFacts> access(Topology topology, List<BrokerFacts> brokers) {
         Map<About, Asked<?>> servers = new LinkedHashMap<>();
         brokers.forEach(it -> servers.put(it.about(), it.inspection()));
-        registry.answers().forEach(it -> servers.put(About.server(it.server()), it));
-        controllers.stream()
+        topology.registry().answers().forEach(it -> servers.put(About.server(it.server()), it));
+        topology.gone().forEach(it -> servers.put(About.server(it.server()), it));
+        topology.controllers().stream()
                 .flatMap(it -> it.members().stream())
                 .forEach(it -> servers.put(About.server(it.server()), it));
         return fanout.each(

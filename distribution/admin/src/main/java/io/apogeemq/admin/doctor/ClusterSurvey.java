@@ -1,56 +1,148 @@
 package io.apogeemq.admin.doctor;
 
-import io.apogeemq.admin.doctor.ClusterFacts.ControllerFacts;
 import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
-import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
-import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
+import io.apogeemq.remoting.protocol.inspect.Vitals;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** Gathers the facts about a cluster: from NameServers, then brokers, then controllers. Immutable. */
-final class ClusterSurvey {
+/**
+ * The one picture of a cluster that the doctor and the console have. It comes in four depths: {@link #members}, their {@link #states}, the {@link #topology}, and all facts for the checks.
+ *
+ * <p>Threads: safe for any thread but io threads. Errors: a server that fails is one of the answers.
+ */
+public final class ClusterSurvey {
     /** A change reaches the NameServers one after the other, within far less than this. */
     private static final Duration SETTLING_TIME = Duration.ofMillis(500);
 
     private static final int OLDEST_TRANSACTIONS = 200;
 
+    /** Longer than it takes to be refused a connection. */
+    private static final Duration FROZEN_AFTER = Duration.ofSeconds(1);
+
+    private final AdminClient client; // with the timeout of its owner
     private final AdminClient admin;
     private final Inspections inspections;
     private final Fanout fanout;
     private final Clock clock;
-    private final List<String> nameServers;
+    private final ControllerSurvey controllers;
+    private volatile Set<String> frozen = Set.of();
+    private Membership members = Membership.NONE; // guarded by this
+    private long membersAskedNanos; // guarded by this
 
-    ClusterSurvey(ClientConnections connections, Fanout fanout) {
+    public ClusterSurvey(AdminClient client, Fanout fanout) {
+        this.client = client;
         this.fanout = fanout;
-        this.admin = AdminClient.over(connections, Asked.TIMEOUT);
-        this.inspections = new Inspections(connections, Asked.TIMEOUT);
-        this.clock = connections.clock();
-        this.nameServers = connections.nameServers().addressList();
+        this.admin = AdminClient.over(client.connections(), Asked.TIMEOUT);
+        this.inspections = new Inspections(client.connections(), Asked.TIMEOUT);
+        this.clock = client.connections().clock();
+        this.controllers = new ControllerSurvey(admin, fanout);
+        this.membersAskedNanos = clock.nanoTime();
+    }
+
+    /** Takes one request to a NameServer, and throws if none answers. */
+    public Membership members() {
+        long askedNanos = clock.nanoTime();
+        List<BrokerNode> listed = client.cluster().brokers();
+        synchronized (this) {
+            if (askedNanos - membersAskedNanos >= 0) { // or a later question has overtaken this one
+                membersAskedNanos = askedNanos;
+                members = members.followedBy(listed, clock.millis());
+            }
+            return members;
+        }
+    }
+
+    /** Takes one or two requests to each broker, in parallel. */
+    public List<BrokerState> states(List<BrokerNode> brokers) {
+        Set<String> replicated =
+                brokers.stream()
+                        .filter(it -> !it.isMaster())
+                        .map(BrokerNode::brokerName)
+                        .collect(Collectors.toSet());
+        Set<String> timedOut = ConcurrentHashMap.newKeySet();
+        List<BrokerState> states =
+                fanout.each(
+                        brokers,
+                        node -> {
+                            long beganNanos = clock.nanoTime();
+                            var status =
+                                    Asked.of(node.address(), () -> status(client, node.address()));
+                            if (status.isSilent()
+                                    && clock.nanoTime() - beganNanos > FROZEN_AFTER.toNanos()) {
+                                timedOut.add(node.address());
+                            }
+                            boolean hasSlaves =
+                                    node.isMaster() && replicated.contains(node.brokerName());
+                            return new BrokerState(
+                                    node,
+                                    status,
+                                    hasSlaves ? replication(status).answer() : Optional.empty());
+                        });
+        frozen = Set.copyOf(timedOut);
+        return states;
+    }
+
+    /** The addresses that have let the latest {@link #states} time out. */
+    public Set<String> frozen() {
+        return frozen;
+    }
+
+    /** Asks all NameServers, then the brokers, then the controllers. */
+    public Topology topology() {
+        Registry registry = registry();
+        return topology(registry, topics(registry.reachable()));
     }
 
     ClusterFacts gather() {
-        Registry registry = Registry.ask(fanout, inspections, nameServers);
+        Topology topology = settledTopology();
+        List<BrokerNode> nodes = topology.registry().brokers();
+        boolean hasSeveral = nodes.stream().filter(BrokerNode::isMaster).count() > 1;
+        List<BrokerFacts> brokers =
+                fanout.each(
+                        nodes,
+                        it -> broker(it, topology.settings().get(nodes.indexOf(it)), hasSeveral));
+        var guards = new AccessSurvey(admin, inspections, fanout);
+        List<AccessFacts> access = guards.access(topology, brokers);
+        return new ClusterFacts(
+                topology,
+                brokers,
+                new ClosedClusterSurvey(inspections).gather(topology.registry()),
+                access,
+                vitals(access),
+                guards.users(brokers, access),
+                clock.millis());
+    }
+
+    String nameServers() {
+        return client.connections().nameServers().addresses();
+    }
+
+    private Registry registry() {
+        return Registry.ask(fanout, inspections, client.connections().nameServers().addressList());
+    }
+
+    private Topology settledTopology() {
+        Registry registry = registry();
         List<Asked<Set<String>>> topics = topics(registry.reachable());
         if (differ(registry.answers()) || differ(topics)) {
             LockSupport.parkNanos(SETTLING_TIME.toNanos());
@@ -61,23 +153,23 @@ final class ClusterSurvey {
                                     it -> it.then(() -> inspections.brokersAt(it.server()))));
             topics = withoutRecentChanges(topics, topics(registry.reachable()));
         }
-        List<Asked<GoneBrokers>> gone =
-                fanout.each(registry.reachable(), it -> Asked.of(it, () -> inspections.goneAt(it)));
-        boolean hasSeveral = registry.brokers().stream().filter(BrokerNode::isMaster).count() > 1;
-        List<BrokerFacts> brokers = fanout.each(registry.brokers(), it -> broker(it, hasSeveral));
-        List<ControllerFacts> controllers = controllers(brokers);
-        var guards = new AccessSurvey(admin, inspections, fanout);
-        List<AccessFacts> access = guards.access(registry, brokers, controllers);
-        return new ClusterFacts(
-                registry,
-                topics,
-                gone,
-                brokers,
-                new ClosedClusterSurvey(inspections).gather(registry),
-                controllers,
-                access,
-                guards.users(brokers, access),
-                clock.millis());
+        return topology(registry, topics);
+    }
+
+    private Topology topology(Registry registry, List<Asked<Set<String>>> topics) {
+        List<Asked<GoneBrokers>> gone = fanout.each(registry.reachable(), this::gone);
+        List<Asked<Map<String, String>>> settings = fanout.each(registry.brokers(), this::settings);
+        return new Topology(
+                registry, topics, gone, settings, controllers.gather(registry, settings));
+    }
+
+    private Asked<GoneBrokers> gone(String nameServer) {
+        return Asked.of(nameServer, () -> inspections.goneAt(nameServer))
+                .unsupportedIfItAnswers(() -> inspections.brokersAt(nameServer));
+    }
+
+    private Asked<Map<String, String>> settings(BrokerNode broker) {
+        return Asked.of(broker.address(), () -> admin.cluster().brokerConfig(broker.address()));
     }
 
     private List<Asked<Set<String>>> topics(List<String> reachable) {
@@ -108,12 +200,11 @@ final class ClusterSurvey {
                 .toList();
     }
 
-    private BrokerFacts broker(BrokerNode node, boolean hasOtherMasters) {
+    private BrokerFacts broker(
+            BrokerNode node, Asked<Map<String, String>> settings, boolean hasOtherMasters) {
         String address = node.address();
-        Asked<Map<String, String>> settings =
-                Asked.of(address, () -> admin.cluster().brokerConfig(address));
-        Asked<StatusRows> status = settings.then(() -> status(address));
-        Asked<HaStatus> replication = status.then(() -> admin.cluster().haStatus(address));
+        Asked<StatusRows> status = settings.then(() -> status(admin, address));
+        Asked<HaStatus> replication = replication(status);
         Asked<BrokerInspection> inspection = replication.then(() -> inspections.broker(address));
         Optional<Asked<OpenTransactionList>> transactions =
                 Optional.of(node)
@@ -136,40 +227,28 @@ final class ClusterSurvey {
                 node, status, settings, replication, transactions, inspection, declared, groups);
     }
 
-    private StatusRows status(String address) {
+    private StatusRows status(AdminClient asker, String address) {
         long asked = clock.millis();
-        return new StatusRows(admin.cluster().brokerStatus(address), asked, clock.millis());
+        return new StatusRows(asker.cluster().brokerStatus(address), asked, clock.millis());
     }
 
-    private List<ControllerFacts> controllers(List<BrokerFacts> brokers) {
-        Map<List<String>, Set<String>> namesByControllers = new LinkedHashMap<>();
-        for (BrokerFacts broker : brokers) {
-            List<String> addresses =
-                    Arrays.stream(broker.setting("controllerAddr").split("[;,\\s]+"))
-                            .filter(it -> !it.isEmpty())
-                            .sorted()
-                            .toList();
-            if (broker.isElected() && !addresses.isEmpty()) {
-                namesByControllers
-                        .computeIfAbsent(
-                                addresses, it -> new TreeSet<>(Set.of(SyncStateData.ALL_NAMES)))
-                        .add(broker.node().brokerName());
-            }
-        }
-        return fanout.each(
-                List.copyOf(namesByControllers.entrySet()),
-                it -> controllers(it.getKey(), List.copyOf(it.getValue())));
+    private Asked<HaStatus> replication(Asked<StatusRows> status) {
+        return status.then(() -> admin.cluster().haStatus(status.server()));
     }
 
-    private ControllerFacts controllers(List<String> addresses, List<String> brokerNames) {
-        List<Asked<ControllerMetadataResponseHeader>> members =
-                fanout.each(addresses, it -> Asked.of(it, () -> admin.controllers().metadata(it)));
-        var asked =
-                members.stream()
-                        .filter(it -> it.answer().isPresent())
-                        .findFirst()
-                        .orElse(members.get(0));
-        return new ControllerFacts(
-                members, asked.then(() -> admin.controllers().groups(asked.server(), brokerNames)));
+    private VitalFacts vitals(List<AccessFacts> servers) {
+        var answers =
+                fanout.each(
+                                servers,
+                                it ->
+                                        it.state()
+                                                .thenIfAnswered(
+                                                        () ->
+                                                                inspections.vitals(
+                                                                        it.about().address())))
+                        .iterator();
+        Map<About, Asked<Vitals.Report>> reports = new LinkedHashMap<>();
+        servers.forEach(it -> reports.put(it.about(), answers.next()));
+        return new VitalFacts(reports);
     }
 }

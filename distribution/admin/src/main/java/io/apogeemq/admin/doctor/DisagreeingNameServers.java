@@ -33,7 +33,7 @@ final class DisagreeingNameServers implements Check {
             return; // the topics differ for the same reason
         }
         Map<String, Set<String>> topics = new TreeMap<>();
-        for (Asked<Set<String>> asked : cluster.topics()) {
+        for (Asked<Set<String>> asked : cluster.topology().topics()) {
             asked.neededFor(Kind.NAMESERVERS_DISAGREE, findings)
                     .ifPresent(all -> topics.put(asked.server(), all));
         }

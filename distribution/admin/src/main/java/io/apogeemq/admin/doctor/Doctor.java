@@ -4,7 +4,8 @@ import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.remoting.protocol.inspect.Refused;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -31,6 +32,7 @@ public final class Doctor {
                     new UnlikeAccess(),
                     new UnlikeUsers(),
                     new ExpiringCertificates(),
+                    new FailingRestarts(),
                     new ClockSkew(),
                     new TroubledArchives(),
                     new DiskSpace(),
@@ -38,10 +40,11 @@ public final class Doctor {
                     new ExpiringMessages(),
                     new GrowingDeadLetters(),
                     new OldTransactions(),
-                    new TroubledGroups());
+                    new TroubledGroups(),
+                    new UnwellServers());
 
-    private final ClientConnections connections;
-    private final Fanout fanout;
+    private final ClusterSurvey survey;
+    private final Check refusals;
 
     /** Uses the connections of the client, with a timeout of its own. */
     public Doctor(AdminClient admin) {
@@ -50,14 +53,20 @@ public final class Doctor {
 
     /** Shares the threads of its caller. */
     public Doctor(AdminClient admin, Fanout fanout) {
-        this.connections = admin.connections();
-        this.fanout = fanout;
+        this(new ClusterSurvey(admin, fanout), Refused.PATIENCE);
+    }
+
+    /** @param patience how long requests may be refused that their senders repeat by themselves */
+    public Doctor(ClusterSurvey survey, Duration patience) {
+        this.survey = survey;
+        this.refusals = new RefusedRequests(patience);
     }
 
     public Diagnosis examine() {
-        ClusterFacts cluster = new ClusterSurvey(connections, fanout).gather();
+        ClusterFacts cluster = survey.gather();
         Findings findings = new Findings();
+        refusals.run(cluster, findings);
         CHECKS.forEach(check -> check.run(cluster, findings));
-        return findings.diagnosis(connections.nameServers().addresses());
+        return findings.diagnosis(survey.nameServers());
     }
 }

@@ -1,40 +1,85 @@
 package io.apogeemq.admin.doctor;
 
+import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.remoting.protocol.guard.AccessState;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/** Configured certificates that clients refuse, or soon will. */
+/** Configured certificates that peers refuse, or will within a month. */
 final class ExpiringCertificates implements Check {
+    private static final Duration MONTH = Duration.ofDays(30);
+
     /** Tools renew a certificate of 90 days a month before its end, so they have failed by then. */
     private static final Duration SOON = Duration.ofDays(14);
 
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
-        boolean hasCertificates =
-                cluster.access().stream()
-                        .flatMap(it -> it.state().answer().stream())
-                        .anyMatch(it -> it.certificateExpiresMillis() > 0);
+        Map<About, Long> served = new LinkedHashMap<>();
         for (AccessFacts server : cluster.access()) {
-            Optional<AccessState> state =
-                    hasCertificates
-                            ? server.state().neededFor(Kind.CERTIFICATE_EXPIRING, findings)
-                            : server.neededFor(Kind.CERTIFICATE_EXPIRING, findings);
-            long expiresMillis = state.map(AccessState::certificateExpiresMillis).orElse(0L);
-            long leftMillis = expiresMillis - cluster.nowMillis();
-            if (expiresMillis > 0 && leftMillis < SOON.toMillis()) {
-                findings.add(
-                        Finding.of(
-                                        Kind.CERTIFICATE_EXPIRING,
-                                        leftMillis > 0 ? Severity.WARNING : Severity.CRITICAL,
-                                        server.about())
-                                .variant(leftMillis > 0 ? "" : "expired")
-                                .millis("distanceMillis", Math.abs(leftMillis)));
+            server.neededFor(Kind.CERTIFICATE_EXPIRING, findings)
+                    .map(AccessState::certificateExpiresMillis)
+                    .filter(it -> it > 0)
+                    .ifPresent(it -> served.put(server.about(), it));
+        }
+        served.forEach(
+                (server, end) ->
+                        finding(server, end - cluster.nowMillis(), "", "expired")
+                                .ifPresent(findings::add));
+        for (var server : cluster.vitals().ofProcesses().entrySet()) {
+            for (var file : server.getValue().nextStart().expiryMillis().entrySet()) {
+                if (!file.getValue().equals(served.get(server.getKey()))) {
+                    finding(
+                                    server.getKey(),
+                                    file.getValue() - cluster.nowMillis(),
+                                    "file",
+                                    "file-expired")
+                            .ifPresent(it -> findings.add(it.text("file", file.getKey())));
+                }
             }
         }
+        if (!served.isEmpty()) {
+            noteClosed(cluster, findings);
+        }
+    }
+
+    /** NameServers and controllers don't know the users of brokers, so no rule would let these ask. */
+    private static void noteClosed(ClusterFacts cluster, Findings findings) {
+        List<String> closed =
+                cluster.access().stream()
+                        .filter(
+                                it ->
+                                        !it.isBroker()
+                                                && (it.state().isDenied()
+                                                        || it.state().isUnsupported()))
+                        .map(it -> it.about().address())
+                        .toList();
+        if (!closed.isEmpty()) {
+            findings.add(
+                    Finding.of(Kind.PARTLY_CHECKED, Severity.NOTE, About.CLUSTER)
+                            .variant("closed")
+                            .names("servers", closed));
+        }
+    }
+
+    private static Optional<Finding.Builder> finding(
+            About server, long leftMillis, String variant, String ifExpired) {
+        if (leftMillis >= MONTH.toMillis()) {
+            return Optional.empty();
+        }
+        Severity ahead = leftMillis < SOON.toMillis() ? Severity.WARNING : Severity.NOTE;
+        return Optional.of(
+                Finding.of(
+                                Kind.CERTIFICATE_EXPIRING,
+                                leftMillis > 0 ? ahead : Severity.CRITICAL,
+                                server)
+                        .variant(leftMillis > 0 ? variant : ifExpired)
+                        .millis("distanceMillis", Math.abs(leftMillis)));
     }
 }

@@ -11,6 +11,7 @@ import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -21,23 +22,22 @@ final class GoneReplicaSets implements Check {
 
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
-        if (cluster.gone().stream().allMatch(it -> it.answer().isEmpty())) {
-            unanswered(cluster.gone(), findings);
+        if (cluster.topology().gone().stream().allMatch(it -> it.answer().isEmpty())) {
+            unanswered(cluster.topology().gone(), findings);
         }
-        Map<String, GoneBrokers.Name> gone = new TreeMap<>();
-        cluster.gone().stream()
-                .flatMap(it -> it.answer().stream())
-                .flatMap(it -> it.names().stream())
-                .filter(it -> !cluster.isRegistered(it.brokerName()))
-                .forEach(it -> gone.merge(it.brokerName(), it, GoneReplicaSets::later));
+        Map<String, GoneBrokers.Name> gone = cluster.topology().lost();
+        Set<String> waiting = cluster.topology().waiting().keySet();
         gone.values().stream()
+                .filter(it -> !waiting.contains(it.brokerName()))
                 .filter(it -> !it.wasClosed() || it.goneMillis() < NOTED_MILLIS)
                 .forEach(it -> findings.add(finding(it)));
-        for (ClusterFacts.ControllerFacts controllers : cluster.controllers()) {
+        for (Quorum controllers : cluster.controllers()) {
             Asked<SyncStateData> asked = controllers.elections();
             var groups = asked.answer().map(SyncStateData::replicasInfoTable).orElse(Map.of());
             for (String name : new TreeMap<>(groups).keySet()) {
-                if (!cluster.isRegistered(name) && !gone.containsKey(name)) {
+                if (!cluster.isRegistered(name)
+                        && !gone.containsKey(name)
+                        && !waiting.contains(name)) {
                     forgotten(name, groups.get(name), asked.server(), findings);
                 }
             }
@@ -56,10 +56,6 @@ final class GoneReplicaSets implements Check {
                     Finding.of(Kind.LIMITED_NAMESERVER, Severity.NOTE, About.CLUSTER)
                             .names("nameServers", limited));
         }
-    }
-
-    private static GoneBrokers.Name later(GoneBrokers.Name one, GoneBrokers.Name other) {
-        return one.goneMillis() <= other.goneMillis() ? one : other;
     }
 
     private static Finding.Builder finding(GoneBrokers.Name gone) {

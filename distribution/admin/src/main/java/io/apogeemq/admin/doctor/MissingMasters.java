@@ -5,13 +5,18 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.inspect.WaitingBroker;
 import java.util.List;
 
 /** A cluster without brokers, and broker names of which only slaves are left. */
 final class MissingMasters implements Check {
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
-        if (cluster.brokers().isEmpty() && !cluster.registry().reachable().isEmpty()) {
+        var waiting = cluster.topology().waiting();
+        waiting.values().forEach(it -> findings.add(waiting(it)));
+        if (cluster.brokers().isEmpty()
+                && waiting.isEmpty()
+                && !cluster.registry().reachable().isEmpty()) {
             findings.add(
                     Finding.of(Kind.NO_BROKER, Severity.CRITICAL, About.CLUSTER)
                             .names("nameServers", cluster.registry().reachable()));
@@ -33,5 +38,19 @@ final class MissingMasters implements Check {
             }
             findings.add(finding);
         }
+    }
+
+    private static Finding.Builder waiting(List<WaitingBroker> members) {
+        WaitingBroker first = members.get(0);
+        return Finding.of(
+                        Kind.NO_MASTER,
+                        Severity.CRITICAL,
+                        About.broker(first.brokerName(), first.address()))
+                .variant("waiting")
+                .names(
+                        "members",
+                        members.stream().map(WaitingBroker::address).distinct().sorted().toList())
+                .text("problem", first.problem())
+                .command("getSyncStateSet", "-a", first.controller(), "-b", first.brokerName());
     }
 }

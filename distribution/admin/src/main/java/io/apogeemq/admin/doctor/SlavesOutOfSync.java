@@ -37,7 +37,7 @@ final class SlavesOutOfSync implements Check {
                 master.replication().answer().ifPresent(status -> left(members, status, findings));
             }
         }
-        for (ClusterFacts.ControllerFacts controllers : cluster.controllers()) {
+        for (Quorum controllers : cluster.controllers()) {
             controllers
                     .elections()
                     .neededFor(Kind.SLAVE_OUT_OF_SYNC, findings)

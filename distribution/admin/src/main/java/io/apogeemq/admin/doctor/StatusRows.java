@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  *
  * @param askedMillis with {@code answeredMillis} when the rows were made, by this machine's clock
  */
-record StatusRows(Map<String, String> rows, long askedMillis, long answeredMillis) {
+public record StatusRows(Map<String, String> rows, long askedMillis, long answeredMillis) {
     private static final Pattern UPTIME =
             Pattern.compile(
                     "(-?\\d{1,9}) days, (-?\\d{1,2}) hours, (-?\\d{1,2}) minutes, (-?\\d{1,2}) seconds");

@@ -42,7 +42,7 @@ final class TroubledGroups implements Check {
         }
         return Finding.of(
                         Kind.GROUP_IN_TROUBLE,
-                        worst == Symptom.STALLED ? Severity.WARNING : Severity.CRITICAL,
+                        worst.isMild() ? Severity.WARNING : Severity.CRITICAL,
                         About.group(group.group()))
                 .variant(worst.name().toLowerCase(Locale.ROOT).replace('_', '-'))
                 .count("behind", group.lag().behind())

@@ -5,8 +5,14 @@ import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.admin.operation.SettingValue;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.config.ConfigType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Members of one broker name that differ in what they keep, or in what they would do as master. */
 final class UnlikeSettings implements Check {
@@ -30,6 +36,7 @@ final class UnlikeSettings implements Check {
             List.of(
                     "autoCreateSubscriptionGroup",
                     "autoCreateTopicEnable",
+                    "brokerPermission",
                     "enableAutoInSyncReplicas",
                     "inSyncReplicas",
                     "minInSyncReplicas",
@@ -37,6 +44,14 @@ final class UnlikeSettings implements Check {
                     "rejectTransactionMessage",
                     "timerMaxDelaySec",
                     "transactionCheckMax");
+
+    /** Each member may have its own value, but one without any can't do what the others do. */
+    private static final List<String> NEEDED_BY_ALL = List.of("externalAddress", "archiveLocation");
+
+    /** These describe a process or its machine. Any other setting is compared, so a new one needs no entry. */
+    private static final Pattern OWN =
+            Pattern.compile(
+                    "broker(Id|Role|IP.|ElectionPriority)|.*(Port|Address|[nN]amesrvAddr)|(io|tls|metrics).*");
 
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
@@ -53,7 +68,19 @@ final class UnlikeSettings implements Check {
                                                     .isPresent())
                             .toList();
             for (int i = 1; i < known.size(); i++) {
-                compare(known.get(0), known.get(i), findings);
+                BrokerFacts first = known.get(0);
+                BrokerFacts other = known.get(i);
+                compare(first, other, findings);
+                reportLacking(first, other, findings);
+                reportLacking(other, first, findings);
+                // Other products and releases have other defaults.
+                if (Stream.of(first, other)
+                        .allMatch(
+                                it ->
+                                        it.isElected()
+                                                && cluster.vitals().of(it.about()).isPresent())) {
+                    noteOthers(first, other, findings);
+                }
             }
         }
     }
@@ -92,6 +119,44 @@ final class UnlikeSettings implements Check {
                 }
                 findings.add(finding);
             }
+        }
+    }
+
+    private static void reportLacking(BrokerFacts member, BrokerFacts other, Findings findings) {
+        Map<String, String> own = member.settings().answer().orElseThrow();
+        for (String key : NEEDED_BY_ALL) {
+            if ("".equals(own.get(key)) && !other.setting(key).isEmpty()) {
+                findings.add(
+                        Finding.of(Kind.UNLIKE_SETTINGS, Severity.WARNING, member.about())
+                                .variant("lacking")
+                                .text("key", key)
+                                .text("other", other.node().address()));
+            }
+        }
+    }
+
+    private static void noteOthers(BrokerFacts first, BrokerFacts other, Findings findings) {
+        List<String> judged =
+                Stream.of(FIXED, SITE, LIVE, FIXED_IF_ELECTED, LIVE_IF_ELECTED)
+                        .flatMap(List::stream)
+                        .toList();
+        List<String> keys =
+                BrokerConfigKeys.SCHEMA.keys().stream()
+                        .filter(
+                                it ->
+                                        it.hasEffect()
+                                                && !it.isSecret()
+                                                && it.type() != ConfigType.PATH)
+                        .map(ConfigKey::name)
+                        .filter(it -> !judged.contains(it) && !OWN.matcher(it).matches())
+                        .filter(it -> differ(it, first.setting(it), other.setting(it)))
+                        .toList();
+        if (!keys.isEmpty()) {
+            findings.add(
+                    Finding.of(Kind.UNLIKE_SETTINGS, Severity.NOTE, other.about())
+                            .variant("others")
+                            .names("keys", keys)
+                            .text("other", first.node().address()));
         }
     }
 

@@ -30,7 +30,7 @@ final class UnreachableServers implements Check {
         }
     }
 
-    private static void controllers(ClusterFacts.ControllerFacts controllers, Findings findings) {
+    private static void controllers(Quorum controllers, Findings findings) {
         for (Asked<?> member : controllers.members()) {
             if (member.answer().isEmpty()) {
                 findings.add(controller(member));

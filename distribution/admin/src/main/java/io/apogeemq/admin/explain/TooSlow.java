@@ -7,12 +7,10 @@ import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
-import java.time.Duration;
 import java.util.List;
 
 /** A backlog that nothing holds up, and that shrinks slowly or not at all. */
 final class TooSlow implements Check {
-    private static final long SOON_MILLIS = Duration.ofMinutes(15).toMillis();
 
     @Override
     public void run(GroupFacts group, Findings findings) {
@@ -61,7 +59,9 @@ final class TooSlow implements Check {
         Finding.Builder finding =
                 Finding.of(
                                 Kind.TOO_SLOW,
-                                catchUp > SOON_MILLIS ? Severity.WARNING : Severity.NOTE,
+                                lag.isTooSlow(group.patienceMillis())
+                                        ? Severity.WARNING
+                                        : Severity.NOTE,
                                 group.about().inTopic(topic))
                         .count("behind", lag.behind())
                         .millis("oldestMillis", lag.oldestAgeMillis().orElseThrow())

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.finding;
 
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.ResponseCode;
 import java.time.Duration;
@@ -34,7 +35,23 @@ public final class Asked<T> {
 
     /** Asks the same server something else, unless it was silent: that costs only one timeout. */
     public <N> Asked<N> then(Supplier<N> question) {
-        return isSilent() ? new Asked<>(server, null, failure) : of(server, question);
+        return isSilent() || failure instanceof Ignored
+                ? new Asked<>(server, null, failure)
+                : of(server, question);
+    }
+
+    /** Asks the same server something that it would refuse if it has refused this. */
+    public <N> Asked<N> thenIfAnswered(Supplier<N> question) {
+        return failure != null ? new Asked<>(server, null, failure) : of(server, question);
+    }
+
+    /**
+     * Takes silence for "not supported" if the server answers a request that all know. NameServers of RocketMQ 4.9.7 ignore what they don't know.
+     */
+    public Asked<T> unsupportedIfItAnswers(Supplier<?> usualQuestion) {
+        return isSilent() && of(server, usualQuestion).answer().isPresent()
+                ? new Asked<>(server, null, new Ignored())
+                : this;
     }
 
     /** A part of the answer. */
@@ -69,7 +86,8 @@ public final class Asked<T> {
 
     /** Whether nothing came back, not even a refusal. */
     public boolean isSilent() {
-        return failure != null && !(failure instanceof BrokerRefusedException);
+        return failure != null
+                && !(failure instanceof BrokerRefusedException || failure instanceof Ignored);
     }
 
     /** Whether the server wants credentials, or other ones. */
@@ -87,7 +105,8 @@ public final class Asked<T> {
     }
 
     public boolean isUnsupported() {
-        return failure instanceof BrokerRefusedException refusal && refusal.isUnsupported();
+        return failure instanceof Ignored
+                || (failure instanceof BrokerRefusedException refusal && refusal.isUnsupported());
     }
 
     private Unchecked.Reason reason() {
@@ -105,5 +124,13 @@ public final class Asked<T> {
         }
         // Netty's native transport puts the system call before the reason.
         return text.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
+    }
+
+    private static final class Ignored extends MqException {
+        private static final long serialVersionUID = 1L;
+
+        Ignored() {
+            super(ErrorCategory.CALLER, "the server does not know the request");
+        }
     }
 }

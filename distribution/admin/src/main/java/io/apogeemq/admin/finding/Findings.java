@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -20,6 +21,14 @@ public final class Findings {
 
     public void add(Finding.Builder finding) {
         found.add(finding.build());
+    }
+
+    /** Whether one of these was found in the replica set of a server, or on a server that all sets share. */
+    public boolean hasAny(Set<Kind> kinds, About server) {
+        return found.stream()
+                .filter(it -> kinds.contains(it.kind()))
+                .map(it -> it.about().brokerName())
+                .anyMatch(name -> name.isEmpty() || name.equals(server.brokerName()));
     }
 
     public void unchecked(Kind kind, Unchecked.Reason reason, String server) {

@@ -13,6 +13,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -43,13 +44,16 @@ class GoneReplicaSetsTest {
         new GoneReplicaSets()
                 .run(
                         new ClusterFacts(
-                                new Registry(List.of()),
-                                List.of(),
-                                List.of(gone),
+                                new Topology(
+                                        new Registry(List.of()),
+                                        List.of(),
+                                        List.of(gone),
+                                        List.of(),
+                                        List.of()),
                                 List.of(),
                                 Set.of(),
                                 List.of(),
-                                List.of(),
+                                new VitalFacts(Map.of()),
                                 List.of(),
                                 0),
                         findings);

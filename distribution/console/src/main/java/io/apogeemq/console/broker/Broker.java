@@ -1,7 +1,13 @@
 package io.apogeemq.console.broker;
 
+import io.apogeemq.admin.doctor.BrokerState;
+import io.apogeemq.admin.doctor.Membership;
 import io.apogeemq.admin.output.BrokerRow;
+import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.console.api.Doc;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -79,17 +85,67 @@ public record Broker(
         return load.filter(it -> it.product().equals("ApogeeMQ")).isPresent();
     }
 
-    Broker gone(boolean hasMaster) {
+    static Broker gone(Membership.Departed departed, boolean hasMaster) {
+        BrokerNode node = departed.node();
+        Role ofMaster = hasMaster ? Role.FORMER_MASTER : Role.MASTER;
         return new Broker(
-                cluster,
-                brokerName,
-                brokerId,
-                isMaster() && hasMaster ? Role.FORMER_MASTER : role,
-                address,
+                node.cluster(),
+                node.brokerName(),
+                node.brokerId(),
+                node.isMaster() ? ofMaster : Role.SLAVE,
+                node.address(),
                 State.GONE,
                 Optional.empty(),
-                listedMillis,
+                departed.listedMillis(),
                 Optional.empty(),
                 Optional.empty());
+    }
+
+    /** @param masters by broker name */
+    static Broker of(BrokerState told, Map<String, BrokerState> masters, long nowMillis) {
+        BrokerNode node = told.node();
+        Optional<BrokerRow> status = row(told);
+        return new Broker(
+                node.cluster(),
+                node.brokerName(),
+                node.brokerId(),
+                node.isMaster() ? Role.MASTER : Role.SLAVE,
+                node.address(),
+                status.isPresent() || told.status().isDenied() ? State.UP : State.SILENT,
+                Optional.of(told.status().problem()).filter(text -> !text.isEmpty()),
+                nowMillis,
+                status.map(Load::of),
+                Optional.ofNullable(node.isMaster() ? null : masters.get(node.brokerName()))
+                        .flatMap(master -> following(told, master)));
+    }
+
+    private static Optional<Following> following(BrokerState slave, BrokerState master) {
+        // RocketMQ's masters, which have no state, know their slaves only by a socket's address.
+        Optional<HaStatus> ours = master.slaves().filter(status -> !status.state().isEmpty());
+        for (HaStatus.Replica replica : ours.map(HaStatus::replicas).orElse(List.of())) {
+            if (replica.address().equals(slave.node().address())) {
+                return Optional.of(
+                        new Following(
+                                Optional.of(replica.isInSync()),
+                                replica.bytesBehind(),
+                                OptionalLong.of(replica.millisBehind())));
+            }
+        }
+        if (logEnd(master).isEmpty() || logEnd(slave).isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Following(
+                        ours.map(doesNotListIt -> false),
+                        Math.max(0, logEnd(master).get() - logEnd(slave).get()),
+                        OptionalLong.empty()));
+    }
+
+    private static Optional<Long> logEnd(BrokerState told) {
+        return row(told).map(row -> row.number("commitLogMaxOffset"));
+    }
+
+    private static Optional<BrokerRow> row(BrokerState told) {
+        return told.status().answer().map(it -> new BrokerRow(told.node(), it.rows()));
     }
 }

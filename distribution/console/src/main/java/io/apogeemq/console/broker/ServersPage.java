@@ -1,18 +1,16 @@
 package io.apogeemq.console.broker;
 
-import io.apogeemq.admin.doctor.ServerSurvey;
-import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.doctor.ClusterSurvey;
+import io.apogeemq.admin.doctor.Quorum;
+import io.apogeemq.admin.doctor.Topology;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Registry;
-import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.console.api.NoInput;
 import io.apogeemq.console.frame.Cached;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
-import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -31,48 +28,34 @@ public final class ServersPage {
     private static final int MAX_MISSING_TOPICS = 20;
 
     /** @param topics empty unless there are lists to compare */
-    private record Told(
-            Asked<List<BrokerNode>> brokers,
-            Optional<Set<String>> topics,
-            List<GoneBrokers.Name> gone) {}
+    private record Told(Asked<List<BrokerNode>> brokers, Optional<Set<String>> topics) {}
 
-    private final ServerSurvey survey;
-    private final Inspections inspections;
-    private final Fanout fanout;
-
-    public ServersPage(Site site, AdminClient admin, Fanout fanout) {
-        this.survey = new ServerSurvey(admin, fanout);
-        this.inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
-        this.fanout = fanout;
-        Cached<Servers> servers = site.cached(FRESH, this::read);
+    public ServersPage(Site site, ClusterSurvey survey) {
+        Cached<Servers> servers = site.cached(FRESH, () -> read(survey.topology()));
         site.texts("servers");
         site.view("/servers", NoInput.class, Servers.class, (call, none) -> servers.get())
                 .page("broker/servers.jte")
                 .api("Show the NameServers and controllers, and where they disagree");
     }
 
-    private Servers read() {
-        ServerSurvey.Found found = survey.find();
+    private static Servers read(Topology found) {
         Registry registry = found.registry();
-        List<Told> told =
-                fanout.each(registry.answers(), it -> ask(it, registry.reachable().size() > 1));
+        List<Told> told = registry.answers().stream().map(it -> told(it, found)).toList();
         boolean isAnyAsked = found.settings().stream().anyMatch(it -> it.answer().isPresent());
         return new Servers(
                 told.stream().map(it -> nameServer(it, told)).toList(),
-                lost(told, registry),
+                lost(found),
                 found.controllers().stream().map(it -> group(it, registry)).toList(),
                 isAnyAsked ? List.of() : found.settings().stream().map(Asked::problem).toList());
     }
 
-    private Told ask(Asked<List<BrokerNode>> brokers, boolean hasOthers) {
-        String address = brokers.server();
-        Asked<GoneBrokers> gone = brokers.then(() -> inspections.goneAt(address));
+    private static Told told(Asked<List<BrokerNode>> brokers, Topology found) {
         return new Told(
                 brokers,
-                hasOthers
-                        ? gone.then(() -> inspections.topicsAt(address)).answer()
-                        : Optional.empty(),
-                gone.answer().map(GoneBrokers::names).orElse(List.of()));
+                found.topics().stream()
+                        .filter(it -> it.server().equals(brokers.server()))
+                        .findAny()
+                        .flatMap(Asked::answer));
     }
 
     private static Servers.NameServer nameServer(Told one, List<Told> all) {
@@ -109,12 +92,9 @@ public final class ServersPage {
         return missing.stream();
     }
 
-    private static List<Servers.Lost> lost(List<Told> told, Registry registry) {
+    private static List<Servers.Lost> lost(Topology found) {
         long nowMillis = System.currentTimeMillis();
-        Map<String, Servers.Lost> byName = new TreeMap<>();
-        told.stream()
-                .flatMap(it -> it.gone().stream())
-                .sorted(Comparator.comparingLong(GoneBrokers.Name::goneMillis))
+        return found.lost().values().stream()
                 .map(
                         it ->
                                 new Servers.Lost(
@@ -122,12 +102,10 @@ public final class ServersPage {
                                         it.address(),
                                         nowMillis - it.goneMillis(),
                                         it.wasClosed()))
-                .forEach(it -> byName.putIfAbsent(it.brokerName(), it));
-        registry.brokers().forEach(it -> byName.remove(it.brokerName()));
-        return List.copyOf(byName.values());
+                .toList();
     }
 
-    private static Servers.ControllerGroup group(ServerSurvey.Quorum quorum, Registry registry) {
+    private static Servers.ControllerGroup group(Quorum quorum, Registry registry) {
         Optional<ControllerMetadataResponseHeader> latest =
                 quorum.members().stream()
                         .flatMap(it -> it.answer().stream())

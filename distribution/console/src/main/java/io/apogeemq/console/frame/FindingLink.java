@@ -27,7 +27,7 @@ public record FindingLink(String list, String name, String tab, Link link) {
             case UNLIKE_USERS, CLIENT_REFUSED -> links.add(to("users", "", ""));
             case UNKNOWN_GROUP -> links.add(to("groups", "", ""));
             case UNKNOWN_TOPIC -> links.add(to("topics", "", ""));
-            case LIMITED_NAMESERVER, NO_BROKER, REPLICA_SET_GONE, NO_MASTER ->
+            case LIMITED_NAMESERVER, PARTLY_CHECKED, NO_BROKER, REPLICA_SET_GONE, NO_MASTER ->
                     links.add(to("servers", "", ""));
             default -> {}
         }
@@ -76,6 +76,7 @@ public record FindingLink(String list, String name, String tab, Link link) {
                     DISK_FILLING ->
                     "settings";
             case SENDS_REFUSED,
+                    SERVER_UNWELL,
                     ARCHIVE_FAILS,
                     FOREIGN_OBJECTS,
                     STORE_DAMAGED,

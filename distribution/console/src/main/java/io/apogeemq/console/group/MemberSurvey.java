@@ -19,6 +19,7 @@ import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.remoting.protocol.inspect.SubscriptionCamps;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -103,8 +102,8 @@ final class MemberSurvey {
         boolean isPopping = all.consumeType() == ConsumeType.CONSUME_POP;
         Map<String, Asked<ConsumerRunningInfo>> reports =
                 isPopping ? Map.of() : reports(seen.brokerAddress(), clients);
-        Map<MessageQueue, Long> lags =
-                isPopping || all.messageModel() == MessageModel.BROADCASTING ? Map.of() : lags();
+        boolean sharesQueues = !isPopping && all.messageModel() != MessageModel.BROADCASTING;
+        Map<MessageQueue, Long> lags = sharesQueues ? lags() : Map.of();
         return new Members(
                 clients.stream()
                         .map(
@@ -115,8 +114,8 @@ final class MemberSurvey {
                                                 lags,
                                                 isPopping))
                         .toList(),
-                subscriptions(all.subscriptionTable().values(), SubscriptionData::subString),
-                variants(seen.brokerAddress(), reports),
+                subscriptions(all.subscriptionTable().values()),
+                variants(seen.brokerAddress(), reports, sharesQueues),
                 Optional.of(all.consumeType()),
                 Optional.of(all.messageModel()),
                 problems);
@@ -204,51 +203,42 @@ final class MemberSurvey {
 
     /** Our brokers know the subscriptions of each member. For those of RocketMQ, the members tell. */
     private List<Variant> variants(
-            String brokerAddress, Map<String, Asked<ConsumerRunningInfo>> reports) {
-        Map<List<Subscription>, List<String>> ids = new LinkedHashMap<>();
-        BiConsumer<String, List<SubscriptionData>> add =
-                (id, wanted) ->
-                        ids.computeIfAbsent(
-                                        subscriptions(wanted, SubscriptionData::normalExpression),
-                                        any -> new ArrayList<>())
-                                .add(id);
-        Asked.of(brokerAddress, () -> inspections.group(brokerAddress, group))
-                .answer()
-                .ifPresentOrElse(
-                        all ->
-                                all.members()
-                                        .forEach(
-                                                it ->
-                                                        add.accept(
-                                                                it.clientId(), it.subscriptions())),
-                        () ->
-                                reports.forEach(
-                                        (id, report) ->
-                                                report.answer()
-                                                        .ifPresent(
-                                                                it ->
-                                                                        add.accept(
-                                                                                id,
-                                                                                it
-                                                                                        .subscriptionSet()))));
-        ids.remove(List.<Subscription>of()); // still starting, or given its queues by hand
-        if (ids.size() < 2) {
+            String brokerAddress,
+            Map<String, Asked<ConsumerRunningInfo>> reports,
+            boolean sharesQueues) {
+        var members = new SubscriptionCamps();
+        var inspection =
+                Asked.of(brokerAddress, () -> inspections.group(brokerAddress, group)).answer();
+        if (inspection.isPresent()) {
+            inspection.get().members().forEach(members::add);
+        } else {
+            reports.forEach(
+                    (id, report) ->
+                            report.answer().ifPresent(it -> members.add(id, it.subscriptionSet())));
+        }
+        if (!members.disagree(topic -> sharesQueues)) {
             return List.of();
         }
-        return ids.entrySet().stream()
-                .map(it -> new Variant(it.getValue().stream().sorted().toList(), it.getKey()))
+        return members.camps().entrySet().stream()
+                .map(it -> new Variant(List.copyOf(it.getValue()), subscriptions(it.getKey())))
                 .sorted(
                         Comparator.comparingInt((Variant it) -> -it.clientIds().size())
                                 .thenComparing(it -> it.clientIds().get(0)))
                 .toList();
     }
 
-    private static List<Subscription> subscriptions(
-            Collection<SubscriptionData> all, Function<SubscriptionData, String> expression) {
+    private static List<Subscription> subscriptions(Collection<SubscriptionData> all) {
         return all.stream()
                 .filter(it -> !TopicName.isRetry(it.topic()))
-                .map(it -> new Subscription(it.topic(), it.expressionType(), expression.apply(it)))
+                .map(it -> new Subscription(it.topic(), it.expressionType(), it.subString()))
                 .sorted(Comparator.comparing(Subscription::topic))
                 .toList();
+    }
+
+    private static List<Subscription> subscriptions(Map<String, SubscriptionCamps.Filter> byTopic) {
+        List<Subscription> all = new ArrayList<>();
+        byTopic.forEach(
+                (topic, it) -> all.add(new Subscription(topic, it.type(), it.expression())));
+        return all;
     }
 }

@@ -2,6 +2,7 @@ package io.apogeemq.console.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.console.ConsoleCluster;
@@ -26,12 +27,14 @@ class FrozenBrokerTest {
             String address = cluster.startBroker("frozen", "brokerIP1=127.0.0.2");
             frozen.bind(
                     new InetSocketAddress("127.0.0.2", Integer.parseInt(address.split(":", 2)[1])));
-            Roster roster = cluster.roster();
+
             var impatient =
                     AdminClient.over(cluster.admin().connections(), Duration.ofMillis(1_100));
-            var census = new BrokerCensus(impatient, roster);
+            var roster = new Roster(impatient, new Fanout());
 
-            Deadline.await(() -> census.take().down().size() == 1, () -> "both brokers seem down");
+            Deadline.await(
+                    () -> BrokerDirectory.read(roster.survey()).down().size() == 1,
+                    () -> "both brokers seem down");
 
             Answers<String> asked = roster.all().ask(BrokerNode::brokerName);
             assertEquals(List.of("broker-a"), asked.values());

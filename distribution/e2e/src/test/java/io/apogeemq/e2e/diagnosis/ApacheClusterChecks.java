@@ -51,6 +51,8 @@ public final class ApacheClusterChecks {
 
         assertEquals(
                 List.of(
+                        Kind.SERVER_UNWELL,
+                        Kind.RESTART_WOULD_FAIL,
                         Kind.SENDS_REFUSED,
                         Kind.OPEN_ACCESS,
                         Kind.ACCESS_LOG_ONLY,
@@ -60,6 +62,7 @@ public final class ApacheClusterChecks {
                         Kind.MESSAGES_EXPIRING,
                         Kind.DEAD_LETTERS_GROWING,
                         Kind.OLD_TRANSACTIONS,
+                        Kind.REQUESTS_REFUSED,
                         Kind.GROUP_IN_TROUBLE),
                 diagnosis.unchecked().get(0).kinds());
     }

@@ -60,6 +60,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A NameServer and the members of one broker name, all in this process. */
@@ -117,6 +118,21 @@ public final class BrokerGroup implements AutoCloseable {
     /** Members that start from now on find this time on their clock. */
     public void setTime(long millis) {
         machine = new ShiftedMachine(Machine.of(loops), millis - System.currentTimeMillis());
+    }
+
+    /** Lets time pass for the members that have started since {@link #setTime}. */
+    public void skip(Duration time) {
+        ((ShiftedMachine) machine).skip(time);
+    }
+
+    /** The io threads of all servers, with what they share. */
+    public EventLoops loops() {
+        return loops;
+    }
+
+    /** Members that start from now on run on a changed machine. */
+    public void changeMachine(UnaryOperator<Machine> change) {
+        machine = change.apply(machine);
     }
 
     BrokerConfig config(String folder, String... settings) {
@@ -227,7 +243,7 @@ public final class BrokerGroup implements AutoCloseable {
     }
 
     /** Stops the controller and then all members, so that none of them leaves the in-sync set. */
-    void stopAll() {
+    public void stopAll() {
         stopController();
         List.copyOf(members.keySet()).forEach(this::stop);
     }

@@ -177,4 +177,12 @@ final class GatewayCluster implements AutoCloseable {
         namesrv.close();
         brokers.forEach(broker -> assertEquals(List.of(), broker.logged("ERROR")));
     }
+
+    String nameServers() {
+        return namesrv.address();
+    }
+
+    AdminClient admin() {
+        return admin;
+    }
 }

@@ -9,8 +9,10 @@ import java.util.List;
 /**
  * Body of the reply to GET_GONE_BROKERS (30087), which has no header: the broker names that a name
  * server has known since its start, and that have no member now. Immutable.
+ *
+ * @param waiting brokers that run, but have no role to register with
  */
-public record GoneBrokers(List<Name> names) implements BoundBody {
+public record GoneBrokers(List<Name> names, List<WaitingBroker> waiting) implements BoundBody {
     /**
      * @param address of the member that left last
      * @param wasClosed whether it was closed for writing, as before a stop on purpose
@@ -30,6 +32,11 @@ public record GoneBrokers(List<Name> names) implements BoundBody {
 
     public GoneBrokers {
         names = List.copyOf(names);
+        waiting = List.copyOf(waiting);
+    }
+
+    public GoneBrokers(List<Name> names) {
+        this(names, List.of());
     }
 
     public static GoneBrokers fromJson(byte[] body) {

@@ -4,6 +4,7 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.admin.QueueProgress;
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.function.LongBinaryOperator;
 import java.util.stream.Stream;
@@ -117,5 +118,12 @@ public record Lag(
         catchUpMillis.ifPresent(it -> out.member("catchUpMillis", it));
         retentionMillis.ifPresent(it -> out.member("retentionMillis", it));
         out.endObject();
+    }
+
+    /** Whether messages have waited for so long, and the group needs more than 15 minutes to catch up. */
+    public boolean isTooSlow(long patienceMillis) {
+        return behind() > 0
+                && oldestAgeMillis.orElse(0) >= patienceMillis
+                && catchUpMillis.orElse(0) > Duration.ofMinutes(15).toMillis();
     }
 }

@@ -13,5 +13,12 @@ public enum Symptom {
     /** An offset stands still while messages wait. */
     STALLED,
     /** No member is connected, and messages have waited for a while. */
-    NO_MEMBER
+    NO_MEMBER,
+    /** Nothing else is wrong, and yet its backlog grows or hardly shrinks. */
+    TOO_SLOW;
+
+    /** Whether messages may still flow. */
+    public boolean isMild() {
+        return this == STALLED || this == TOO_SLOW;
+    }
 }

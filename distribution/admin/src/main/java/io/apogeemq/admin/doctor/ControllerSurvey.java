@@ -5,7 +5,6 @@ import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import java.util.ArrayList;
@@ -20,50 +19,22 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Finds all servers of a cluster: the brokers that any NameServer lists, and the controllers that
- * these brokers name. It remembers the controllers for the time when no broker can name them.
+ * Asks the controllers that the brokers name. It remembers them for the time when no broker can name them.
  *
  * <p>Threads: safe for any thread but io threads. Errors: a failure is one of the answers.
  */
-public final class ServerSurvey {
-    /** @param settings of each broker of the registry, in its order */
-    public record Found(
-            Registry registry,
-            List<Asked<Map<String, String>>> settings,
-            List<Quorum> controllers) {}
-
-    /**
-     * The controllers of one Raft group.
-     *
-     * @param members what each of them knows about its leader
-     * @param elections the replica sets, as the leader knows them
-     */
-    public record Quorum(
-            List<Asked<ControllerMetadataResponseHeader>> members,
-            Asked<SyncStateData> elections) {}
-
+final class ControllerSurvey {
     private final AdminClient admin;
-    private final Inspections inspections;
+
     private final Fanout fanout;
     private volatile List<SortedSet<String>> lastNamed = List.of();
 
-    /** Uses the connections of the client, with a timeout of its own. */
-    public ServerSurvey(AdminClient client, Fanout fanout) {
-        this.admin = AdminClient.over(client.connections(), Asked.TIMEOUT);
-        this.inspections = new Inspections(client.connections(), Asked.TIMEOUT);
+    ControllerSurvey(AdminClient admin, Fanout fanout) {
+        this.admin = admin;
         this.fanout = fanout;
     }
 
-    public Found find() {
-        Registry registry =
-                Registry.ask(fanout, inspections, admin.connections().nameServers().addressList());
-        List<Asked<Map<String, String>>> settings =
-                fanout.each(
-                        registry.brokers(),
-                        it ->
-                                Asked.of(
-                                        it.address(),
-                                        () -> admin.cluster().brokerConfig(it.address())));
+    List<Quorum> gather(Registry registry, List<Asked<Map<String, String>>> settings) {
         List<SortedSet<String>> named = controllersIn(settings);
         if (!named.isEmpty() || settings.stream().anyMatch(it -> it.answer().isPresent())) {
             lastNamed = named;
@@ -74,8 +45,7 @@ public final class ServerSurvey {
                                 registry.brokers().stream().map(BrokerNode::brokerName))
                         .distinct()
                         .toList();
-        List<Quorum> quorums = fanout.each(lastNamed, it -> quorum(it, brokerNames));
-        return new Found(registry, settings, distinct(quorums));
+        return distinct(fanout.each(lastNamed, it -> quorum(it, brokerNames)));
     }
 
     /** Brokers may name different members of one group, or spell them differently. */

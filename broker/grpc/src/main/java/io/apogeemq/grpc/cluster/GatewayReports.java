@@ -1,0 +1,103 @@
+package io.apogeemq.grpc.cluster;
+
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.common.concurrent.LoopThread;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.inspect.Vitals;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import io.apogeemq.remoting.vitals.ProcessWatch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the brokers how a gateway fares that has a process of its own. Nothing else in a cluster knows that it exists.
+ *
+ * <p>Threads: owns {@code grpc-report}.
+ */
+public final class GatewayReports implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(GatewayReports.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final int MAX_REFUSALS = 20;
+
+    private final int port;
+    private final String cluster;
+    private final NameServers nameServers;
+    private final Caller caller;
+    private final ProcessWatch process;
+    private final Loop thread =
+            new LoopThread(
+                    "grpc-report",
+                    this::turn,
+                    e -> log.error("the doctor will miss this gateway, restart it", e));
+    private volatile List<String> brokers = List.of();
+    private long dueNanos = System.nanoTime(); // confined to the thread
+
+    public GatewayReports(
+            int port,
+            String cluster,
+            NameServers nameServers,
+            Caller caller,
+            ProcessWatch process) {
+        this.port = port;
+        this.cluster = cluster;
+        this.nameServers = nameServers;
+        this.caller = caller;
+        this.process = process;
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    private long turn() {
+        if (System.nanoTime() - dueNanos >= 0) {
+            dueNanos = System.nanoTime() + Vitals.Gateway.INTERVAL.toNanos();
+            Clock.SYSTEM.awaitEnd(nameServers.brokers(cluster).whenComplete(this::found), TIMEOUT);
+            report(false);
+        }
+        return Math.max(0, dueNanos - System.nanoTime());
+    }
+
+    private void found(TopicRouteData all, Throwable failure) {
+        process.tasks().completed("routes", failure);
+        if (failure == null) {
+            brokers =
+                    all.brokerDatas().stream()
+                            .flatMap(it -> it.brokerAddrs().values().stream())
+                            .toList();
+        }
+    }
+
+    /** The answers don't matter: brokers of earlier releases refuse the report, and the next one follows soon. */
+    private void report(boolean isStopping) {
+        Vitals all = process.vitals(true, true, "serving gRPC", Optional.empty());
+        Vitals brief = all.withRefusals(all.refusals().stream().limit(MAX_REFUSALS).toList());
+        byte[] body = new Vitals.Gateway("", port, isStopping, 0, brief).toJson();
+        Clock.SYSTEM.awaitEnd(
+                CompletableFuture.allOf(
+                        brokers.stream()
+                                .map(it -> send(it, body))
+                                .toArray(CompletableFuture[]::new)),
+                TIMEOUT);
+    }
+
+    private CompletableFuture<Void> send(String broker, byte[] body) {
+        var request =
+                RemotingCommand.request(RequestCode.REPORT_GATEWAY, CommandHeader.EMPTY, body);
+        return caller.call(broker, request, TIMEOUT).thenAccept(RemotingCommand::release);
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+        report(true);
+    }
+}

@@ -1,0 +1,20 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+
+/** Servers that run on settings, keys or rules which their files no longer have. */
+final class FailingRestarts implements Check {
+    @Override
+    public void run(ClusterFacts cluster, Findings findings) {
+        for (var server : cluster.vitals().ofProcesses().entrySet()) {
+            for (String problem : server.getValue().nextStart().problems()) {
+                findings.add(
+                        Finding.of(Kind.RESTART_WOULD_FAIL, Severity.WARNING, server.getKey())
+                                .text("problem", problem));
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Registry;
+import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
+import io.apogeemq.remoting.protocol.inspect.WaitingBroker;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The servers of a cluster, as NameServers, brokers and controllers know each other. Immutable.
+ *
+ * @param topics of each NameServer, if several answer
+ * @param gone of each NameServer that answers
+ * @param settings of each broker of the registry, in its order
+ */
+public record Topology(
+        Registry registry,
+        List<Asked<Set<String>>> topics,
+        List<Asked<GoneBrokers>> gone,
+        List<Asked<Map<String, String>>> settings,
+        List<Quorum> controllers) {
+
+    /** The replica sets that have lost their last member, by name. */
+    public SortedMap<String, GoneBrokers.Name> lost() {
+        SortedMap<String, GoneBrokers.Name> lost = new TreeMap<>();
+        told().flatMap(it -> it.names().stream())
+                .sorted(Comparator.comparingLong(GoneBrokers.Name::goneMillis))
+                .forEach(it -> lost.putIfAbsent(it.brokerName(), it));
+        registry.brokers().forEach(it -> lost.remove(it.brokerName()));
+        return lost;
+    }
+
+    /** The brokers that wait for a role, by the name of a replica set that has no registered member. */
+    SortedMap<String, List<WaitingBroker>> waiting() {
+        SortedMap<String, List<WaitingBroker>> waiting =
+                told().flatMap(it -> it.waiting().stream())
+                        .collect(
+                                Collectors.groupingBy(
+                                        WaitingBroker::brokerName,
+                                        TreeMap::new,
+                                        Collectors.toList()));
+        registry.brokers().forEach(it -> waiting.remove(it.brokerName()));
+        return waiting;
+    }
+
+    private Stream<GoneBrokers> told() {
+        return gone.stream().flatMap(it -> it.answer().stream());
+    }
+}

@@ -1,0 +1,97 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.inspect.Vitals;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Servers whose probes or tasks fail, and gateways that are gone. It runs last, and leaves out what another check has explained. */
+final class UnwellServers implements Check {
+    private static final Set<Kind> NOT_FOLLOWING =
+            Set.of(
+                    Kind.NO_MASTER,
+                    Kind.SLAVE_OUT_OF_SYNC,
+                    Kind.STANDBY_NOT_READY,
+                    Kind.SITE_REPLACED);
+
+    /** By the name of a task. */
+    private static final Map<String, Set<Kind>> CAUSES =
+            Map.of(
+                    "acl-files",
+                    Set.of(Kind.RULES_NOT_LOADED),
+                    "heartbeat",
+                    Set.of(Kind.CONTROLLER_UNREACHABLE, Kind.NO_MASTER),
+                    "registration",
+                    Set.of(Kind.NAMESERVER_UNREACHABLE),
+                    "ha-follow",
+                    NOT_FOLLOWING);
+
+    @Override
+    public void run(ClusterFacts cluster, Findings findings) {
+        cluster.vitals().ofServers().forEach((server, vitals) -> examine(server, vitals, findings));
+        List<Vitals.Gateway> gateways = cluster.vitals().gateways();
+        Set<String> reported = new HashSet<>();
+        for (Vitals.Gateway gateway : gateways) {
+            if (gateway.isMissingAmong(gateways) && reported.add(gateway.address())) {
+                findings.add(
+                        Finding.of(
+                                        Kind.GATEWAY_GONE,
+                                        Severity.WARNING,
+                                        About.server(gateway.address()))
+                                .variant(gateway.stopped() ? "stopped" : "")
+                                .millis("goneMillis", gateway.silentMillis()));
+            }
+        }
+        noteUntold(cluster, findings);
+    }
+
+    private static void examine(About server, Vitals vitals, Findings findings) {
+        if (!vitals.alive()) {
+            findings.add(
+                    Finding.of(Kind.SERVER_UNWELL, Severity.CRITICAL, server)
+                            .text("state", vitals.state()));
+        } else if (!vitals.ready() && !findings.hasAny(NOT_FOLLOWING, server)) {
+            findings.add(warning(server, "unready").text("state", vitals.state()));
+        }
+        for (var task : vitals.failingTasks().entrySet()) {
+            if (!findings.hasAny(CAUSES.getOrDefault(task.getKey(), Set.of()), server)) {
+                findings.add(
+                        warning(server, "task")
+                                .text("task", task.getKey())
+                                .text("problem", task.getValue()));
+            }
+        }
+    }
+
+    /** A server of an earlier release is healthy, and scripts expect exit code 0 during an upgrade. */
+    private static void noteUntold(ClusterFacts cluster, Findings findings) {
+        List<String> earlier = new ArrayList<>();
+        for (AccessFacts server : cluster.access()) {
+            Asked<Vitals.Report> asked = cluster.vitals().reports().get(server.about());
+            boolean isOurs = server.state().answer().isPresent();
+            if (isOurs && asked.isUnsupported()) {
+                earlier.add(asked.server());
+            } else if (isOurs || server.isBroker()) {
+                List.of(Kind.SERVER_UNWELL, Kind.RESTART_WOULD_FAIL, Kind.REQUESTS_REFUSED)
+                        .forEach(it -> asked.neededFor(it, findings));
+            }
+        }
+        if (!earlier.isEmpty()) {
+            findings.add(
+                    Finding.of(Kind.PARTLY_CHECKED, Severity.NOTE, About.CLUSTER)
+                            .names("servers", earlier));
+        }
+    }
+
+    private static Finding.Builder warning(About server, String variant) {
+        return Finding.of(Kind.SERVER_UNWELL, Severity.WARNING, server).variant(variant);
+    }
+}

@@ -1,0 +1,37 @@
+package io.apogeemq.monitoring;
+
+import io.apogeemq.remoting.protocol.inspect.Refused;
+import io.apogeemq.remoting.vitals.ProcessWatch;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.function.Consumer;
+
+/** What the doctor would warn of in this process, for the alerts. */
+record VitalsMetrics(ProcessWatch process) implements MetricSource {
+    @Override
+    public void collect(Consumer<MetricSnapshot> out) {
+        long refusing =
+                process.refusals().all().stream()
+                        .filter(it -> it.isAlarming(Refused.PATIENCE))
+                        .count();
+        out.accept(
+                gauge(
+                        "apogee_refusal_alarms",
+                        "Kinds of requests or connections that keep being refused.",
+                        refusing));
+        out.accept(
+                gauge(
+                        "apogee_restart_problems",
+                        "Settings and files that the next start could not use.",
+                        process.rehearsal().run().problems().size()));
+    }
+
+    private static GaugeSnapshot gauge(String name, String help, long value) {
+        return GaugeSnapshot.builder()
+                .name(name)
+                .help(help)
+                .dataPoint(GaugeDataPointSnapshot.builder().value((double) value).build())
+                .build();
+    }
+}

@@ -1,0 +1,63 @@
+package io.apogeemq.remoting.vitals;
+
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.config.ConfigException;
+import io.apogeemq.remoting.protocol.inspect.Vitals;
+import io.apogeemq.remoting.tls.TlsFiles;
+import io.apogeemq.remoting.tls.TlsSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Reads the files of a process as its next start would. A running server keeps the last good ones, so nothing else shows a mistake.
+ *
+ * <p>Threads: any that may block on the disk; guarded by its monitor.
+ */
+public final class Rehearsal {
+    /** A result is reused for so many times as long as it took, so that those who ask can't keep a core busy. */
+    private static final int REST = 20;
+
+    private static final long MAX_REST_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final Clock clock;
+    private Supplier<TlsSettings> settings;
+    private Vitals.NextStart latest; // null: none yet
+    private long dueNanos;
+
+    Rehearsal(Clock clock, TlsSettings running) {
+        this.clock = clock;
+        this.settings = () -> running;
+    }
+
+    /** @param reading reads and checks all settings, throws what a start would, and changes nothing */
+    public synchronized void readSettingsBy(Supplier<TlsSettings> reading) {
+        settings = reading;
+    }
+
+    public synchronized Vitals.NextStart run() {
+        long begin = clock.nanoTime();
+        if (latest == null || begin - dueNanos >= 0) {
+            latest = read();
+            long end = clock.nanoTime();
+            dueNanos = end + Math.min(MAX_REST_NANOS, REST * (end - begin));
+        }
+        return latest;
+    }
+
+    private Vitals.NextStart read() {
+        try {
+            return new Vitals.NextStart(List.of(), TlsFiles.expiries(settings.get()));
+        } catch (ConfigException e) { // its text may quote a line with a secret
+            return new Vitals.NextStart(
+                    e.problems().stream()
+                            .map(it -> "the setting at " + it.source() + " can't be used")
+                            .distinct()
+                            .toList(),
+                    Map.of());
+        } catch (RuntimeException e) {
+            return new Vitals.NextStart(List.of(String.valueOf(e.getMessage())), Map.of());
+        }
+    }
+}

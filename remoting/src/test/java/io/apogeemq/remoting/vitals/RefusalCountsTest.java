@@ -1,0 +1,79 @@
+package io.apogeemq.remoting.vitals;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.remoting.protocol.inspect.Refused;
+import io.apogeemq.remoting.protocol.inspect.Refused.Stake;
+import io.apogeemq.remoting.protocol.inspect.Refused.Subject;
+import io.apogeemq.remoting.protocol.inspect.Vitals;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class RefusalCountsTest {
+    private final ManualClock clock = new ManualClock();
+    private final RefusalCounts counts = new RefusalCounts(clock);
+
+    @Test
+    void whatAConsumerRepeatsAlarmsWithinAMinuteAndEndsWithinAnother() {
+        var pull = Subject.of(Stake.PROGRESS, "PULL_MESSAGE", "SUBSCRIPTION_NOT_EXIST");
+        List<Integer> alarmed = new ArrayList<>();
+        for (int second = 0; second <= 120; second += 10) {
+            for (int queue = 0; second <= 50 && queue < 16; queue++) {
+                counts.count(pull, "client", "why");
+            }
+            if (counts.all().stream().anyMatch(it -> it.isAlarming(Refused.PATIENCE))) {
+                alarmed.add(second);
+            }
+            clock.advance(Duration.ofSeconds(10));
+        }
+
+        assertEquals(List.of(40, 50, 60, 70, 80), alarmed);
+        assertEquals(List.of(), counts.all());
+    }
+
+    @Test
+    void endlessNamesAndCodesTakeBoundedMemoryAndPushOutNoSend() {
+        var send =
+                Subject.of(Stake.MESSAGES, "SEND_MESSAGE", "MESSAGE_ILLEGAL")
+                        .naming("Orders", "", "");
+        String endless = "x".repeat(1_000);
+        for (int i = 0; i < 10_000; i++) {
+            counts.count(
+                    new Subject(Stake.NOTHING, "" + i, "why", i + endless, endless, ""),
+                    endless,
+                    endless);
+        }
+        counts.count(send, "client", "why");
+
+        List<Refused> all = counts.all();
+        assertEquals(send, all.get(0).subject());
+        assertEquals(1 + RefusalCounts.MAX_ROWS, all.size());
+        assertEquals(10_001, all.stream().mapToLong(Refused::count).sum());
+        assertTrue(all.stream().allMatch(it -> it.toJson().length < 6 * RefusalCounts.MAX_CHARS));
+    }
+
+    @Test
+    void aSilentGatewayIsMissedUntilAnotherStarts() {
+        Vitals.Gateway silent = gateway(31_000, 0);
+
+        assertTrue(silent.isMissingAmong(List.of(silent, gateway(0, 60_000))));
+        assertFalse(silent.isMissingAmong(List.of(silent, gateway(0, 20_000))));
+        assertFalse(gateway(29_000, 0).isMissingAmong(List.of()));
+    }
+
+    private static Vitals.Gateway gateway(long silentMillis, long uptimeMillis) {
+        var files = new Vitals.NextStart(List.of(), Map.of());
+        return new Vitals.Gateway(
+                "host",
+                8081,
+                false,
+                silentMillis,
+                new Vitals("", uptimeMillis, true, true, "", Map.of(), files, List.of()));
+    }
+}
