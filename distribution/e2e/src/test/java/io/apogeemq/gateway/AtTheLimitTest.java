@@ -1,5 +1,6 @@
 package io.apogeemq.gateway;
 
+import io.apogeemq.grpc.message.Times;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -186,7 +187,20 @@ class AtTheLimitTest {
     }
 
     @Test
-    void aNewClientIsToldWhyAndTakesNoPlaceOfAnAdministrator() {
+ void aGrpcClientTakesOneSocketAndLeavesNothingBehind() {
+    int sockets = loops.accepted().get();
+    long bytes = address.bytes(Holding.CLIENTS);
+
+    try (var client = new Stubs(gateway)) {
+        client.asConsumer("Brief", "Pulled");
+        client.send(withBody(100));
+        assertEquals(sockets + 1, loops.accepted().get());
+    }
+
+    Deadline.await(() -> address.bytes(Holding.CLIENTS) <= bytes, () -> "the client is still a member");
+ }
+
+@Test void aNewClientIsToldWhyAndTakesNoPlaceOfAnAdministrator() {
         fill(address, Holding.CONNECTIONS);
 
         for (int i = 0; i < 100; i++) {
@@ -240,10 +254,12 @@ class AtTheLimitTest {
         remoting.succeeds(Requests.commit("Pullers", "Pulled", 0));
         remoting.succeeds(Requests.begin("Pulled", pulled));
 
-        var receive = Stubs.receiving("Poppers", "Popped", "broker-a");
-        Stubs.assertCode(Code.MESSAGE_NOT_FOUND, sdk.receive(receive).status());
-        sdk.send(withBody(100));
-        String handle = Stubs.handle(sdk.receive(receive, 1).get(0));
+        long withTheCall = address.bytes(Holding.WAITING_PULLS) + 4096;
+ var receive = Stubs.receiving("Poppers", "Popped", "broker-a").setLongPollingTimeout(Times.duration(20_000));
+ var received = Stubs.meanwhile(() -> sdk.receive(receive, 1));
+ Deadline.await(() -> address.bytes(Holding.WAITING_PULLS) > withTheCall || received.isDone(), () -> "no pop waits at the broker");
+ sdk.send(withBody(100));
+ String handle = Stubs.handle(Stubs.soon(received).get(0));
         Stubs.assertCode(Code.OK, sdk.ack("Poppers", "Popped", handle).getStatus());
         Stubs.assertCode(Code.OK, sdk.heartbeat());
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.client;
 
+import io.netty.channel.EventLoop;
 import io.apogeemq.remoting.tls.Failures;
 import io.apogeemq.remoting.tls.TlsClient;
 import io.apogeemq.remoting.transport.ChannelConnection;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
 final class ConnectionPool {
     private final ClientConfig config;
     private final EventLoops loops;
-    private final EventLoopGroup threads;
+    private final EventLoop ofPeer; // null unless it connects for a peer of a server
     private final RequestReceiver receiver;
     private final ConcurrentMap<String, Opening> byAddress = new ConcurrentHashMap<>();
     private final TlsClient tls; // null: plaintext
@@ -42,17 +43,17 @@ final class ConnectionPool {
         } else {
             this.tls = isOfServer ? loops.tlsClient().orElse(null) : null;
         }
-        this.threads = loops.group();
+        this.ofPeer = null;
     }
 
     /** A pool on other threads that shares the settings and the TLS of its parent. */
-    ConnectionPool(ConnectionPool parent, EventLoopGroup threads, RequestReceiver receiver) {
+    ConnectionPool(ConnectionPool parent, EventLoop ofPeer, RequestReceiver receiver) {
         this.config = parent.config;
         this.loops = parent.loops;
         this.receiver = receiver;
         this.tls = parent.tls;
         this.ownsTls = false;
-        this.threads = threads;
+        this.ofPeer = ofPeer;
     }
 
     void prepareTls() {
@@ -151,9 +152,7 @@ final class ConnectionPool {
             InetSocketAddress address, Consumer<Channel> prepare) {
         ChannelFuture connecting =
                 Channels.connect(
-                        loops,
-                        threads,
-                        address,
+                        loops, ofPeer == null ? Channels.dialler(loops) : Channels.diallerForPeer(loops, ofPeer, address), address,
                         config.connectTimeout(),
                         config.connection(),
                         receiver,
@@ -162,13 +161,21 @@ final class ConnectionPool {
         connecting.addListener(
                 done -> {
                     if (done.isSuccess()) {
-                        connected.complete(connecting.channel());
+                        countIfForPeer(connecting.channel());
+connected.complete(connecting.channel());
                     } else {
                         connected.completeExceptionally(done.cause());
                     }
                 });
-        return connected;
-    }
+        return connected; }
+
+/** Such sockets grow with the peers, so they must stop new ones before the store runs out of descriptors. */
+private void countIfForPeer(Channel channel) {
+  if (ofPeer != null && Channels.isSocket(channel)) {
+    loops.accepted().incrementAndGet();
+    channel.closeFuture().addListener(closed -> loops.accepted().decrementAndGet());
+  }
+}
 
     private void hand(String address, Channel channel, Opening opened) {
         ChannelConnection connection = channel.pipeline().get(ChannelConnection.class);

@@ -1,5 +1,7 @@
 package io.apogeemq.remoting.transport;
 
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.EventLoop;
 import io.apogeemq.remoting.tls.TlsServer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -30,10 +32,12 @@ public final class Channels {
             InetSocketAddress address,
             ConnectionOptions options,
             Function<Channel, RequestReceiver> admit) {
-        return listener(loops)
+        ChannelFuture bound = listener(loops)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark(options))
                 .childHandler(accepting(loops, options, admit))
                 .bind(address);
+ bound.addListener(done -> { if (done.isSuccess()) { loops.ownPorts().add(bound.channel(), it -> serve(it, loops, options, admit)); } });
+ return bound;
     }
 
     /** Serves a channel that another listener has accepted, admitted and registered. */
@@ -41,12 +45,13 @@ public final class Channels {
             Channel accepted,
             EventLoops loops,
             ConnectionOptions options,
-            RequestReceiver receiver) {
-        accepted.config()
+            RequestReceiver receiver) { serve(accepted, loops, options, any -> receiver); }
+
+private static void serve(Channel accepted, EventLoops loops, ConnectionOptions options, Function<Channel, RequestReceiver> admit) { accepted.config()
                 .setAllocator(loops.allocator())
                 .setWriteBufferWaterMark(waterMark(options))
                 .setOption(ChannelOption.TCP_NODELAY, true);
-        accepted.pipeline().addLast(accepting(loops, options, any -> receiver));
+        accepted.pipeline().addLast(accepting(loops, options, admit));
     }
 
     private static ChannelInitializer<Channel> accepting(
@@ -75,24 +80,38 @@ public final class Channels {
                 .childOption(ChannelOption.ALLOCATOR, loops.allocator());
     }
 
-    /**
+    /** Opens sockets on any of the threads. */
+ public static Bootstrap dialler(EventLoops loops) { return sockets(loops, loops.group()); }
+
+ /**
+  * For a server that connects once for each of its peers, on that peer's thread. A server in this process is reached
+  * without a socket.
+  */
+ public static Bootstrap diallerForPeer(EventLoops loops, EventLoop thread, InetSocketAddress address) {
+    return loops.ownPorts().channelTo(address)
+        .map(channel -> new Bootstrap().group(thread).channelFactory((ChannelFactory<Channel>) () -> channel))
+        .orElseGet(() -> sockets(loops, thread));
+ }
+
+ private static Bootstrap sockets(EventLoops loops, EventLoopGroup threads) {
+    return new Bootstrap().group(threads).channel(loops.clientChannel()).option(ChannelOption.TCP_NODELAY, true);
+ }
+
+ /** Whether it takes a file descriptor. */
+ public static boolean isSocket(Channel channel) { return !(channel instanceof InProcessChannel); }
+
+ /**
      * Starts connecting; the channel's last handler is its {@link ChannelConnection}.
      *
-     * @param threads those of {@code loops} that may serve the channel
      * @param prepare gets the channel before it connects
      */
     public static ChannelFuture connect(
             EventLoops loops,
-            EventLoopGroup threads,
-            InetSocketAddress address,
+            Bootstrap dialler, InetSocketAddress address,
             Duration timeout,
             ConnectionOptions options,
             RequestReceiver receiver,
-            Consumer<Channel> prepare) {
-        return new Bootstrap()
-                .group(threads)
-                .channel(loops.clientChannel())
-                .option(ChannelOption.TCP_NODELAY, true)
+            Consumer<Channel> prepare) { return dialler
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))
                 .option(ChannelOption.ALLOCATOR, loops.allocator())
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark(options))

@@ -56,6 +56,7 @@ public final class EventLoops implements AutoCloseable {
     private final ThreadLocal<IoThreadState> ioThreadState;
     private final Queue<IoThreadState> ioThreadStates = new ConcurrentLinkedQueue<>();
     private final AtomicInteger accepted = new AtomicInteger();
+    private final OwnPorts ownPorts = new OwnPorts();
     private final MemoryBudget budget;
     private final ProcessWatch watch;
     private final TlsServer tls;
@@ -171,12 +172,14 @@ public final class EventLoops implements AutoCloseable {
         return tlsClient;
     }
 
-    /** Number of connections opened by peers to all servers, which maintain it. */
+    /** Number of sockets opened by or for peers of all servers, which maintain it. */
     public AtomicInteger accepted() {
         return accepted;
     }
 
-    /** The state shared by the connections of the calling io thread. */
+    OwnPorts ownPorts() { return ownPorts; }
+
+/** The state shared by the connections of the calling io thread. */
     IoThreadState ioThreadState() {
         return ioThreadState.get();
     }
