@@ -128,7 +128,9 @@ public final class Requests {
     }
 
     public static RemotingCommand consumer(
-            String group, int subscriptions, IntFunction<String> topic, int tags) {
+            String group, int subscriptions, IntFunction<String> topic, int tags) { return consumer("c", group, subscriptions, topic, tags); }
+
+public static RemotingCommand consumer(String clientId, String group, int subscriptions, IntFunction<String> topic, int tags) {
         String sets =
                 "'tagsSet':"
                         + list(tags, i -> "'t" + i + "'")
@@ -136,7 +138,7 @@ public final class Requests {
                         + list(tags, i -> "" + (1000 + i));
         return json(
                 RequestCode.HEART_BEAT,
-                "{'clientID':'c','consumerDataSet':[{'groupName':'"
+                "{'clientID':'" + clientId + "','consumerDataSet':[{'groupName':'"
                         + group
                         + "','subscriptionDataSet':"
                         + list(
