@@ -43,6 +43,20 @@ heap_option() {
     echo "-Xmx$maximum"
 }
 
+# heap_mebibytes DEFAULT AVAILABLE_MIB: prints about how large the heap will be.
+heap_mebibytes() {
+    size=
+    share=$1
+    for option in $(heap_option "$1") $(given_options); do
+        case $option in
+            -Xmx*) size=${option#-Xmx} ;;
+            -XX:MaxHeapSize=*) size=${option#*=} ;;
+            -XX:MaxRAMPercentage=*) share=$(awk -v all="$2" -v percent="${option#*=}" 'BEGIN { printf "%dm", all * percent / 100 }') ;;
+        esac
+    done
+    echo $(($(kibibytes "${size:-$share}") >> 10))
+}
+
 # unless_given -XX:NAME=VALUE ...: prints those of these options that the operator has not set. The command line
 # would override JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS.
 unless_given() {
@@ -55,9 +69,9 @@ unless_given() {
     done
 }
 
-# Prints options that leave one collector on: the operator's last choice, else the serial one.
+# collector_options DEFAULT: prints options that leave one collector on: the operator's last choice, else the default.
 collector_options() {
-    chosen=UseSerialGC
+    chosen=$1
     for option in $(given_options); do
         case $option in
             -XX:+UseSerialGC | -XX:+UseParallelGC | -XX:+UseG1GC | -XX:+UseZGC | -XX:+UseShenandoahGC | -XX:+UseEpsilonGC)

@@ -44,6 +44,7 @@ if [ "${1:-}" = --version ]; then
 fi
 
 . "$BIN_DIR/jvm-options.sh"
+. "$BIN_DIR/jvm-memory.sh"
 
 state_dir=$APOGEE_HOME
 archive_dir=$APOGEE_HOME/lib
@@ -73,6 +74,9 @@ with_controller() {
     more_jars=:$APOGEE_HOME/lib/controller/*
 }
 
+collector=UseSerialGC # these two are set by run_sized
+initial_heap=
+
 # run_java PROGRAM HEAP DIRECT MAIN [argument ...]: replaces this shell with the JVM.
 run_java() {
     program=$1
@@ -85,6 +89,12 @@ run_java() {
     if [ -e "$archive" ]; then
         set -- "-XX:SharedArchiveFile=$archive" "$@"
     fi
+    set -f
+    if native_dir=$(other_native_dir); then
+        for property in java.io.tmpdir io.netty.native.workdir ZstdTempFolder; do
+            [ -z "$(unless_given "-D$property=")" ] || set -- "-D$property=$native_dir" "$@"
+        done
+    fi
     # JVM warnings go to standard error, because scripts parse standard output. The JVM ignores an outdated
     # class archive, as in a copied installation.
     # A later second compiler and neither leak detector nor flight recorder events in Netty make a start cheaper.
@@ -92,10 +102,9 @@ run_java() {
     # Inlining only small methods halves the work of the second compiler, and the code is as fast.
     # Below MetaspaceSize, loading classes causes no full collection.
     # The unquoted words are lists of options: they are split, but not expanded as file patterns.
-    set -f
     # shellcheck disable=SC2046,SC2086
     exec "$JAVA" -Xlog:disable -Xlog:all=warning,cds*=off:stderr \
-        $(native_access) $(heap_option "$heap") "-XX:MaxDirectMemorySize=$direct" \
+        $(native_access) $(heap_option "$heap") $(unless_given "-XX:MaxDirectMemorySize=$direct") $initial_heap \
         -Xss512k -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
         -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=30000 \
         $(compiler_options "$(java_home)") $(unless_given -XX:MetaspaceSize=96m) \
@@ -103,8 +112,45 @@ run_java() {
         -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$state_dir/logs" \
         ${JAVA_OPT:-} \
         "-Dapogeemq.home=$APOGEE_HOME" "-Dapogeemq.program=$program" \
-        ${JAVA_OPT_EXT:-} $(collector_options) "$@"
+        ${JAVA_OPT_EXT:-} $(collector_options "$collector") "$@"
 }
+
+# run_sized PROGRAM MAIN [argument ...]: the same for a server whose memory grows with the machine or container.
+run_sized() {
+    set -f
+    available=$(available_memory)
+    heap=$(heap_for "$available")
+    chosen_heap=$(heap_mebibytes "$heap" "$available")
+    collector=$(collector_for "$chosen_heap" "$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)")
+    initial_heap=$(initial_heap_option "$available" "$collector")
+    set +f
+    program=$1
+    shift
+    run_java "$program" "$heap" "$(direct_for "$chosen_heap" "$available")" "$@"
+}
+
+# Netty, zstd and lz4 unpack their native libraries into the temporary directory. If nothing can run there, as
+# with noexec, prints a directory to use instead. Otherwise fails.
+other_native_dir() {
+    temporary=/tmp
+    for option in $(given_options); do
+        case $option in -Djava.io.tmpdir=*) temporary=${option#*=} ;; esac
+    done
+    ! can_run_in "$temporary" || return 1
+    for candidate in "$archive_dir/native" ${HOME:+"$HOME/.cache/apogeemq"}; do
+        if mkdir -p "$candidate" 2>/dev/null && can_run_in "$candidate"; then
+            echo "$candidate"
+            return 0
+        fi
+    done
+    return 1
+}
+
+can_run_in() (
+    probe=$(mktemp "$1/apogeemq.XXXXXX") || exit 1
+    trap 'rm -f "$probe"' EXIT
+    chmod u+x "$probe" && "$probe"
+) 2>/dev/null
 
 # Suppresses the warnings of Java 24 and newer about Netty's native transport.
 native_access() {
@@ -134,10 +180,10 @@ find_class_archive() {
 }
 
 # Creates the archive once per installation by a short run of the quickstart, in the background and with
-# low priority. APOGEE_CLASS_ARCHIVE=off disables it.
+# low priority. APOGEE_CLASS_ARCHIVE=off disables it. So does a container without room for a second JVM.
 make_class_archive() {
     find_class_archive
-    if [ "${APOGEE_CLASS_ARCHIVE:-on}" = off ] || [ -e "$archive" ] \
+    if [ "${APOGEE_CLASS_ARCHIVE:-on}" = off ] || [ -e "$archive" ] || [ "$(available_memory)" -lt 640 ] \
         || ! mkdir -p "$archive_dir" 2>/dev/null || [ ! -w "$archive_dir" ]; then
         return 0
     fi
@@ -155,36 +201,4 @@ make_class_archive() {
             && rm -f "$archive_dir"/classes-*.jsa && mv "$archive.part" "$archive"
         rm -f "$making" "$archive.part"
     ) </dev/null >/dev/null 2>&1 & # must not keep the server's output pipe open
-}
-
-# server_memory MIB: prints the size of a server's heap and of its direct memory. Reduces it if the machine or
-# container has too little memory for both and the JVM's overhead, because the kernel might kill the server.
-server_memory() {
-    memory_within "$1" "$(available_memory)"
-}
-
-# memory_within MIB AVAILABLE_MIB
-memory_within() {
-    fitting=$((($2 - 128) / 2))
-    if [ "$fitting" -lt 32 ]; then
-        echo "only $2 MiB of memory for this process: it may be killed; provide 256 MiB or more" >&2
-        fitting=32
-    fi
-    [ "$fitting" -lt "$1" ] || fitting=$1
-    echo "${fitting}m"
-}
-
-# Memory of the machine in MiB, or the limit of the container or service if lower.
-available_memory() {
-    least=$(sed -n 's/^MemTotal: *\([0-9]*\) kB$/\1/p' /proc/meminfo 2>/dev/null)
-    least=$((${least:-1073741824} / 1024))
-    group=$(sed -n 's/^0:://p' /proc/self/cgroup 2>/dev/null)                # cgroup v2
-    old_group=$(sed -n 's/^[0-9]*:memory://p' /proc/self/cgroup 2>/dev/null) # v1
-    for file in "/sys/fs/cgroup$group/memory.max" /sys/fs/cgroup/memory.max \
-        "/sys/fs/cgroup/memory$old_group/memory.limit_in_bytes" /sys/fs/cgroup/memory/memory.limit_in_bytes; do
-        if read -r bytes 2>/dev/null <"$file" && [ "$bytes" != max ] && [ $((bytes / 1048576)) -lt "$least" ]; then
-            least=$((bytes / 1048576))
-        fi
-    done 2>/dev/null
-    echo "$least"
 }

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A user who may do everything drives each route to its limits, in the default heap. Another user at the
+ * A user who may do everything drives each route to its limits, in a heap of 256 MiB. Another user at the
  * same address is served meanwhile.
  */
 @Nightly
@@ -103,7 +103,7 @@ class HttpLimitsIT {
         List<String> command = new ArrayList<>(List.of("sh", Install.shared().script(script) + ""));
         command.addAll(List.of(String.join(" ", arguments).split(" ")));
         Map<String, String> environment =
-                Map.of("APOGEE_STATE_DIR", folder.toString(), "APOGEE_LOG_TO", "stdout");
+                Map.of("APOGEE_STATE_DIR", folder.toString(), "APOGEE_LOG_TO", "stdout", "JAVA_OPT_EXT", "-Xmx256m");
         server = OsProcess.start(script, folder, environment, command);
         server.awaitLine(line -> line.startsWith("The console is at "), "of the console");
     }

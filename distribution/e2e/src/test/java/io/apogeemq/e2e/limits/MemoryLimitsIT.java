@@ -48,7 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Users drive a broker with the default heap to their limits, and no request of another user fails
+ * Users drive a broker with a heap of 256 MiB to their limits, and no request of another user fails
  * meanwhile. {@code -Dlimits.seed} repeats a run.
  */
 class MemoryLimitsIT {
@@ -81,7 +81,7 @@ class MemoryLimitsIT {
                                         "{\"username\":\"root\",\"password\":\"hush-root\"}",
                                 "transactionTimeOut", "3600000",
                                 "mappedFileSizeCommitLog", "" + (128 << 20),
-                                "metricsPromExporterPort", "" + metricsPort));
+                                "metricsPromExporterPort", "" + metricsPort), "-Xmx256m");
         root = connect("root", servers.broker(), 1);
         good = newUser("good", 1);
         behaving =

@@ -1,5 +1,7 @@
 package io.apogeemq.e2e.scripts;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import java.util.stream.Collectors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -100,6 +102,54 @@ class ScriptEnvironmentIT {
             String options = String.join(" ", echo.out());
             assertEquals(hasFirst, options.contains("-XX:CICompilerCount="), options);
             assertEquals(hasSecond, options.contains("-XX:FreqInlineSize="), options);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "256, 2, '', -Xmx64m -XX:MaxDirectMemorySize=64m -XX:+UseSerialGC",
+        "1024, 64, '', -Xmx256m -XX:MaxDirectMemorySize=256m -XX:+UseSerialGC",
+        "6144, 64, '', -Xmx768m -XX:MaxDirectMemorySize=768m -XX:+UseSerialGC",
+        "24576, 2, '', -Xmx3072m -XX:MaxDirectMemorySize=3072m -Xms256m -XX:+UseSerialGC",
+        "262144, 64, '', -Xmx8192m -XX:MaxDirectMemorySize=8192m -Xms128m -XX:+UseG1GC",
+        "262144, 64, -Xmx128m, -XX:MaxDirectMemorySize=256m -XX:+UseSerialGC",
+        "262144, 64, -Xms16g -XX:+UseZGC, -Xmx16777216k -XX:MaxDirectMemorySize=16384m -XX:+UseZGC",
+        "6144, 2, -Xmx1g, -XX:MaxDirectMemorySize=1024m -XX:+UseSerialGC",
+        "6144, 2, -XX:MaxRAMPercentage=75.0, -XX:MaxDirectMemorySize=704m -XX:+UseSerialGC",
+        "6144, 2, -XX:MaxDirectMemorySize=1g, -Xmx768m -XX:+UseSerialGC"
+    })
+    void aBrokerIsSizedByItsMachine(int mebibytes, int cores, String given, String added) {
+        String options = onMachine(mebibytes, cores, "JAVA_TOOL_OPTIONS='" + given + "'; run_sized broker Main");
+
+        assertEquals(added, Stream.of(options.split(" ", -1))
+                .filter(it -> it.matches("-Xm.*|-XX:MaxDirect.*|-XX:\\+Use.*GC")).collect(Collectors.joining(" ")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"256, ''", "768, started"})
+    void aSmallContainerGetsNoSecondJvmForTheClassArchive(int mebibytes, String expected) {
+        assertEquals(expected, onMachine(mebibytes, 2, "APOGEE_CLASS_ARCHIVE=on; make_class_archive; echo ${!:+started}; wait"));
+    }
+
+    @Test
+    void nativeLibrariesAreUnpackedWhereTheyCanRun() {
+        String run = "; run_sized broker Main";
+        String usable = onMachine(1024, 2, "JAVA_OPT=-Djava.io.tmpdir=." + run);
+        String unusable = onMachine(1024, 2, "JAVA_OPT=-Djava.io.tmpdir=missing" + run);
+
+        for (String property : List.of("ZstdTempFolder", "io.netty.native.workdir")) {
+            assertFalse(usable.contains(property), usable);
+            assertTrue(unusable.matches(".* -D" + property + "=[^=]*/lib/native .*"), unusable);
+        }
+    }
+
+    /** What the functions of the scripts print on such a machine, with echo for a JVM. */
+    private static String onMachine(int mebibytes, int cores, String commands) {
+        String script = ". \"$0\"; JAVA=echo; available_memory() { echo %d; }; nproc() { echo %d; }; %s".formatted(mebibytes, cores, commands);
+        runs++;
+        try (OsProcess shell = OsProcess.start("run-" + runs, FOLDER, Map.of(), List.of("sh", "-c", script, install.script("mq-env.sh").toString()))) {
+            assertEquals(0, shell.awaitExit(Deadline.LONG), shell::toString);
+            return String.join(" ", shell.out());
         }
     }
 

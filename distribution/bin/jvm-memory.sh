@@ -1,0 +1,64 @@
+# Sourced by mq-env.sh. Sizes a server's memory, and chooses its collector, by the machine or container.
+# shellcheck shell=sh
+
+# server_memory MIB: prints the size of a server's heap and of its direct memory. Reduces it if the machine or
+# container has too little memory for both and the JVM's overhead, because the kernel might kill the server.
+server_memory() {
+    memory_within "$1" "$(available_memory)"
+}
+
+# memory_within MIB AVAILABLE_MIB
+memory_within() {
+    fitting=$((($2 - 128) / 2))
+    if [ "$fitting" -lt 32 ]; then
+        echo "only $2 MiB of memory for this process: it may be killed; provide 256 MiB or more" >&2
+        fitting=32
+    fi
+    [ "$fitting" -lt "$1" ] || fitting=$1
+    echo "${fitting}m"
+}
+
+# heap_for AVAILABLE_MIB: an eighth. With as much direct memory, three quarters stay for the page cache.
+heap_for() {
+    eighth=$(($1 / 8))
+    memory_within $((eighth < 256 ? 256 : eighth > 8192 ? 8192 : eighth)) "$1"
+}
+
+# direct_for HEAP_MIB AVAILABLE_MIB: as much as the heap. Beside a large one, only half of what that leaves.
+direct_for() {
+    wanted=$((($2 - $1 - 128) / 2))
+    [ "$wanted" -lt "$1" ] || wanted=$1
+    memory_within $((wanted < 256 ? 256 : wanted)) "$2" 2>/dev/null
+}
+
+# collector_for HEAP_MIB CORES: G1 keeps the pauses of a large heap short, but needs cores of its own.
+collector_for() {
+    if [ "$1" -ge 2048 ] && [ "${2:-1}" -ge 4 ]; then echo UseG1GC; else echo UseSerialGC; fi
+}
+
+# initial_heap_option AVAILABLE_MIB COLLECTOR: the JVM would begin with a sixty-fourth, and an idle server would
+# slowly fill the young part of that. G1 lets that part grow twice as large.
+initial_heap_option() {
+    case $(given_options) in
+        *-Xm[snx]* | *HeapSize=* | *NewSize=* | *-XX:MaxRAM* | *-XX:InitialRAM*) ;;
+        *) if [ "$2" = UseG1GC ]; then echo -Xms128m; elif [ $(($1 / 64)) -gt 256 ]; then echo -Xms256m; fi ;;
+    esac
+}
+
+# Memory of the machine in MiB, or the limit of the container, the service or its slice if lower.
+available_memory() {
+    least=$(sed -n 's/^MemTotal: *\([0-9]*\) kB$/\1/p' /proc/meminfo 2>/dev/null) \
+        || least=$(($(sysctl -n hw.memsize 2>/dev/null || echo $((2 << 30))) / 1024)) # macOS, or a guess
+    least=$((least / 1024))
+    lower_to_cgroup /sys/fs/cgroup "$(sed -n 's/^0:://p' /proc/self/cgroup 2>/dev/null)" memory.max
+    lower_to_cgroup /sys/fs/cgroup/memory "$(sed -n 's/^[0-9]*:memory://p' /proc/self/cgroup 2>/dev/null)" memory.limit_in_bytes # v1
+    echo "$least"
+}
+
+# lower_to_cgroup MOUNT GROUP FILE: lowers least to the limits of a group and of all above it.
+lower_to_cgroup() {
+    if read -r bytes 2>/dev/null <"$1$2/$3" && [ "$bytes" != max ] && [ $((bytes >> 20)) -lt "$least" ]; then
+        least=$((bytes >> 20))
+    fi
+    case $2 in */*) lower_to_cgroup "$1" "${2%/*}" "$3" ;; esac
+}
