@@ -233,7 +233,11 @@ final class PopGate {
 
     /** How many more messages the group may lease. */
     int room(PopTopic topic) {
-        if (!topic.payer().hasRoom(Holding.LEASES, Leases.PLACE_BYTES)) {
+        // A group that has acknowledged everything goes on, whatever its user's other groups hold.
+        boolean goesOn =
+                topic.leasesOfGroup() == 0
+                        && topic.payer().fitsWithReserve(Holding.LEASES, Leases.PLACE_BYTES);
+        if (!goesOn && !topic.payer().hasRoom(Holding.LEASES, Leases.PLACE_BYTES)) {
             return 0;
         }
         Limits now = limits;

@@ -121,6 +121,11 @@ public final class Account {
         return budget == null || payer(holding).passedOrNull(holding, more, false) == null;
     }
 
+    /** The same with the reserve, for a caller who knows that it asks for running work. */
+    public boolean fitsWithReserve(Holding holding, long more) {
+        return budget == null || payer(holding).passedOrNull(holding, more, true) == null;
+    }
+
     /** Whether the user could hold twice as much of this kind. It is no refusal if not. */
     public boolean couldDouble(Holding holding) {
         if (budget == null) {

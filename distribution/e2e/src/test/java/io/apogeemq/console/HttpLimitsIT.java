@@ -103,7 +103,13 @@ class HttpLimitsIT {
         List<String> command = new ArrayList<>(List.of("sh", Install.shared().script(script) + ""));
         command.addAll(List.of(String.join(" ", arguments).split(" ")));
         Map<String, String> environment =
-                Map.of("APOGEE_STATE_DIR", folder.toString(), "APOGEE_LOG_TO", "stdout", "JAVA_OPT_EXT", "-Xmx256m");
+                Map.of(
+                        "APOGEE_STATE_DIR",
+                        folder.toString(),
+                        "APOGEE_LOG_TO",
+                        "stdout",
+                        "JAVA_OPT_EXT",
+                        "-Xmx256m");
         server = OsProcess.start(script, folder, environment, command);
         server.awaitLine(line -> line.startsWith("The console is at "), "of the console");
     }

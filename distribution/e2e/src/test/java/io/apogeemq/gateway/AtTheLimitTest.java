@@ -1,6 +1,5 @@
 package io.apogeemq.gateway;
 
-import io.apogeemq.grpc.message.Times;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,10 +18,13 @@ import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.console.Console;
+import io.apogeemq.console.ConsoleConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.limits.Requests;
 import io.apogeemq.e2e.limits.User;
 import io.apogeemq.grpc.Gateway;
+import io.apogeemq.grpc.message.Times;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.code.RequestCode;
@@ -33,6 +35,8 @@ import io.apogeemq.server.GrpcStart;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -125,6 +129,7 @@ class AtTheLimitTest {
                             HTTP,
                             SESSIONS,
                             LOCKS,
+                            LEASES,
                             TOPICS,
                             GROUPS,
                             REQUESTS,
@@ -134,11 +139,22 @@ class AtTheLimitTest {
                             WAITING_SENDS,
                             ANSWERS ->
                             List.of(address);
-                    case LEASES, TRANSACTIONS -> others; // a user must finish its own to get more
+                    case TRANSACTIONS -> others; // a user must finish its own to get more
                 };
         newcomers.forEach(it -> fill(it, holding));
 
         assertWorkGoesOnAndAnAdministratorGetsIn();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CONNECTIONS", "HTTP", "SESSIONS"})
+    void theConsoleShowsItsListsAtTheLimitOf(Holding holding) throws IOException {
+        Console console = opened(Console.start(ConsoleConfig.onLoopback(0), nameServer, budget));
+        fill(address, holding);
+
+        try (var page = URI.create(console.url()).resolve("/api/v1/topics").toURL().openStream()) {
+            assertTrue(new String(page.readAllBytes(), StandardCharsets.UTF_8).contains("Pulled"));
+        }
     }
 
     @Test
@@ -187,20 +203,23 @@ class AtTheLimitTest {
     }
 
     @Test
- void aGrpcClientTakesOneSocketAndLeavesNothingBehind() {
-    int sockets = loops.accepted().get();
-    long bytes = address.bytes(Holding.CLIENTS);
+    void aGrpcClientTakesOneSocketAndLeavesNothingBehind() {
+        int sockets = loops.accepted().get();
+        long bytes = address.bytes(Holding.CLIENTS);
 
-    try (var client = new Stubs(gateway)) {
-        client.asConsumer("Brief", "Pulled");
-        client.send(withBody(100));
-        assertEquals(sockets + 1, loops.accepted().get());
+        try (var client = new Stubs(gateway)) {
+            client.asConsumer("Brief", "Pulled");
+            client.send(withBody(100));
+            assertEquals(sockets + 1, loops.accepted().get());
+        }
+
+        Deadline.await(
+                () -> address.bytes(Holding.CLIENTS) <= bytes,
+                () -> "the client is still a member");
     }
 
-    Deadline.await(() -> address.bytes(Holding.CLIENTS) <= bytes, () -> "the client is still a member");
- }
-
-@Test void aNewClientIsToldWhyAndTakesNoPlaceOfAnAdministrator() {
+    @Test
+    void aNewClientIsToldWhyAndTakesNoPlaceOfAnAdministrator() {
         fill(address, Holding.CONNECTIONS);
 
         for (int i = 0; i < 100; i++) {
@@ -255,11 +274,15 @@ class AtTheLimitTest {
         remoting.succeeds(Requests.begin("Pulled", pulled));
 
         long withTheCall = address.bytes(Holding.WAITING_PULLS) + 4096;
- var receive = Stubs.receiving("Poppers", "Popped", "broker-a").setLongPollingTimeout(Times.duration(20_000));
- var received = Stubs.meanwhile(() -> sdk.receive(receive, 1));
- Deadline.await(() -> address.bytes(Holding.WAITING_PULLS) > withTheCall || received.isDone(), () -> "no pop waits at the broker");
- sdk.send(withBody(100));
- String handle = Stubs.handle(Stubs.soon(received).get(0));
+        var receive =
+                Stubs.receiving("Poppers", "Popped", "broker-a")
+                        .setLongPollingTimeout(Times.duration(20_000));
+        var received = Stubs.meanwhile(() -> sdk.receive(receive, 1));
+        Deadline.await(
+                () -> address.bytes(Holding.WAITING_PULLS) > withTheCall || received.isDone(),
+                () -> "no pop waits at the broker");
+        sdk.send(withBody(100));
+        String handle = Stubs.handle(Stubs.soon(received).get(0));
         Stubs.assertCode(Code.OK, sdk.ack("Poppers", "Popped", handle).getStatus());
         Stubs.assertCode(Code.OK, sdk.heartbeat());
     }

@@ -1,40 +1,42 @@
 package io.apogeemq.gateway;
 
-import io.apogeemq.e2e.limits.User;
-import io.apogeemq.e2e.limits.Requests;
-import io.apogeemq.e2e.Deadline;
-import apache.rocketmq.v2.MessagingServiceGrpc.MessagingServiceStub;
-import org.junit.jupiter.api.Assertions;
-import java.util.List;
-import java.util.function.IntFunction;
-import apache.rocketmq.v2.AckMessageResponse;
-import apache.rocketmq.v2.ReceiveMessageResponse;
-import io.grpc.stub.StreamObserver;
-import io.apogeemq.grpc.message.Times;
-import io.apogeemq.remoting.transport.EventLoops;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.apogeemq.remoting.code.ResponseCode;
-import java.util.function.BiConsumer;
-import io.grpc.netty.NettyChannelBuilder;
-import apache.rocketmq.v2.MessagingServiceGrpc;
-import apache.rocketmq.v2.Code;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import apache.rocketmq.v2.HeartbeatRequest;
-import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.net.InetSocketAddress;
-import java.util.concurrent.TimeUnit;
-import java.util.Set;
-import apache.rocketmq.v2.HeartbeatResponse;
-import java.util.function.Supplier;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
-import io.apogeemq.remoting.command.RemotingCommand;
-import java.util.concurrent.ConcurrentHashMap;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import apache.rocketmq.v2.AckMessageRequest;
-import java.util.function.Consumer;
+import apache.rocketmq.v2.AckMessageResponse;
+import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.HeartbeatRequest;
+import apache.rocketmq.v2.HeartbeatResponse;
+import apache.rocketmq.v2.MessagingServiceGrpc;
+import apache.rocketmq.v2.MessagingServiceGrpc.MessagingServiceStub;
+import apache.rocketmq.v2.ReceiveMessageResponse;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.limits.Requests;
+import io.apogeemq.e2e.limits.User;
+import io.apogeemq.grpc.message.Times;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.transport.EventLoops;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Assertions;
+
 /**
  * The load of {@code measure-many-clients}. Each client has a connection of its own, joins a group, and keeps a
  * long poll open on each of its two topics. Then every topic gets a message. Any refusal ends the run.
@@ -69,11 +71,17 @@ public final class MeasureManyClients {
         int third = clients / 3;
         int topics = 4 * third;
         User producer = connect();
-        timed("create %,d topics", topics, i -> succeeding(producer, Requests.createTopic("T" + i, QUEUES)));
-        timed("start %,d remoting consumers, two in a group", 2 * third, i -> startRemoting(i / 2, i % 2));
+        timed(
+                "create %,d topics",
+                topics, i -> succeeding(producer, Requests.createTopic("T" + i, QUEUES)));
+        timed(
+                "start %,d remoting consumers, two in a group",
+                2 * third, i -> startRemoting(i / 2, i % 2));
         timed("start %,d gRPC consumers, one in a group", third, i -> startGrpc(third + i));
         timed("send to %,d topics", topics, i -> succeeding(producer, Requests.send("T" + i, 0)));
-        Deadline.await(() -> consumed.size() == topics || failure.isDone(), () -> consumed.size() + " of " + topics + " messages");
+        Deadline.await(
+                () -> consumed.size() == topics || failure.isDone(),
+                () -> consumed.size() + " of " + topics + " messages");
         failure.getNow(null);
         System.out.printf("| messages consumed | %,d |%n", consumed.size());
     }
@@ -81,7 +89,10 @@ public final class MeasureManyClients {
     private void timed(String what, int count, IntFunction<CompletableFuture<?>> step) {
         long start = System.nanoTime();
         for (int from = 0; from < count; from += AT_ONCE) {
-            var steps = IntStream.range(from, Math.min(count, from + AT_ONCE)).mapToObj(step).toArray(CompletableFuture<?>[]::new);
+            var steps =
+                    IntStream.range(from, Math.min(count, from + AT_ONCE))
+                            .mapToObj(step)
+                            .toArray(CompletableFuture<?>[]::new);
             Stubs.soon(CompletableFuture.anyOf(failure, CompletableFuture.allOf(steps)));
         }
         System.out.printf("| " + what + " | %.1f s |%n", count, (System.nanoTime() - start) / 1e9);
@@ -98,81 +109,141 @@ public final class MeasureManyClients {
     private CompletableFuture<?> startRemoting(int group, int member) {
         User client = connect();
         List<String> topics = topicsOf(group);
-        return repeated(() -> succeeding(client, Requests.consumer("c" + group + '-' + member, "G" + group, 2, topics::get, 0)))
+        return repeated(
+                        () ->
+                                succeeding(
+                                        client,
+                                        Requests.consumer(
+                                                "c" + group + '-' + member,
+                                                "G" + group,
+                                                2,
+                                                topics::get,
+                                                0)))
                 .thenRun(() -> topics.forEach(topic -> pull(client, "G" + group, topic, 0)));
     }
 
     private void pull(User client, String group, String topic, long offset) {
-        watched(client.ask(0, Requests.pull(group, topic, offset, "*", POLL_MILLIS)).thenAccept(answer -> {
-            boolean isFound = answer.code() == ResponseCode.SUCCESS;
-            assertTrue(isFound || answer.code() == ResponseCode.PULL_NOT_FOUND, answer.remark());
-            if (isFound) {
-                succeeding(client, Requests.commit(group, topic, 0)).thenRun(() -> consumed.add(topic));
-            }
-            pull(client, group, topic, isFound ? offset + 1 : offset);
-        }));
+        watched(
+                client.ask(0, Requests.pull(group, topic, offset, "*", POLL_MILLIS))
+                        .thenAccept(
+                                answer -> {
+                                    boolean isFound = answer.code() == ResponseCode.SUCCESS;
+                                    assertTrue(
+                                            isFound || answer.code() == ResponseCode.PULL_NOT_FOUND,
+                                            answer.remark());
+                                    if (isFound) {
+                                        succeeding(client, Requests.commit(group, topic, 0))
+                                                .thenRun(() -> consumed.add(topic));
+                                    }
+                                    pull(client, group, topic, isFound ? offset + 1 : offset);
+                                }));
     }
 
     private CompletableFuture<?> succeeding(User client, RemotingCommand request) {
-        return watched(client.ask(0, request).thenAccept(it -> assertEquals(ResponseCode.SUCCESS, it.code(), it.remark())));
+        return watched(
+                client.ask(0, request)
+                        .thenAccept(
+                                it -> assertEquals(ResponseCode.SUCCESS, it.code(), it.remark())));
     }
 
     private CompletableFuture<?> startGrpc(int number) {
         String group = "G" + number;
         List<String> topics = topicsOf(number);
-        var client = new Stubs(NettyChannelBuilder.forAddress(new InetSocketAddress("127.0.0.1", grpcPort))
-                .eventLoopGroup(loops.group()).channelType(NioSocketChannel.class).directExecutor().usePlaintext());
-        watched(client.asConsumer(group, topics.get(0)).end.thenAccept(status -> Assertions.fail("telemetry ended: " + status)));
+        var client =
+                new Stubs(
+                        NettyChannelBuilder.forAddress(new InetSocketAddress("127.0.0.1", grpcPort))
+                                .eventLoopGroup(loops.group())
+                                .channelType(NioSocketChannel.class)
+                                .directExecutor()
+                                .usePlaintext());
+        watched(
+                client.asConsumer(group, topics.get(0))
+                        .end
+                        .thenAccept(status -> Assertions.fail("telemetry ended: " + status)));
         MessagingServiceStub stub = MessagingServiceGrpc.newStub(client.channel);
         topics.forEach(topic -> receive(stub, group, topic));
-        return repeated(() -> call(stub::heartbeat, HeartbeatRequest.getDefaultInstance(),
-                (HeartbeatResponse it) -> Stubs.assertCode(Code.OK, it.getStatus())));
+        return repeated(
+                () ->
+                        call(
+                                stub::heartbeat,
+                                HeartbeatRequest.getDefaultInstance(),
+                                (HeartbeatResponse it) ->
+                                        Stubs.assertCode(Code.OK, it.getStatus())));
     }
 
     private void receive(MessagingServiceStub stub, String group, String topic) {
-        var request = Stubs.receiving(group, topic, "broker-a").setLongPollingTimeout(Times.duration(POLL_MILLIS));
-        call(stub::receiveMessage, request.build(), (ReceiveMessageResponse it) -> {
-            if (it.hasMessage()) {
-                acknowledge(stub, group, topic, Stubs.handle(it.getMessage()));
-            } else if (it.hasStatus() && it.getStatus().getCode() != Code.MESSAGE_NOT_FOUND) {
-                Stubs.assertCode(Code.OK, it.getStatus());
-            }
-        }).thenRun(() -> receive(stub, group, topic));
+        var request =
+                Stubs.receiving(group, topic, "broker-a")
+                        .setLongPollingTimeout(Times.duration(POLL_MILLIS));
+        call(
+                        stub::receiveMessage,
+                        request.build(),
+                        (ReceiveMessageResponse it) -> {
+                            if (it.hasMessage()) {
+                                acknowledge(stub, group, topic, Stubs.handle(it.getMessage()));
+                            } else if (it.hasStatus()
+                                    && it.getStatus().getCode() != Code.MESSAGE_NOT_FOUND) {
+                                Stubs.assertCode(Code.OK, it.getStatus());
+                            }
+                        })
+                .thenRun(() -> receive(stub, group, topic));
     }
 
     private void acknowledge(MessagingServiceStub stub, String group, String topic, String handle) {
-        var request = AckMessageRequest.newBuilder().setGroup(Stubs.named(group)).setTopic(Stubs.named(topic));
+        var request =
+                AckMessageRequest.newBuilder()
+                        .setGroup(Stubs.named(group))
+                        .setTopic(Stubs.named(topic));
         request.addEntriesBuilder().setReceiptHandle(handle);
-        call(stub::ackMessage, request.build(), (AckMessageResponse it) -> Stubs.assertCode(Code.OK, it.getStatus()))
+        call(
+                        stub::ackMessage,
+                        request.build(),
+                        (AckMessageResponse it) -> Stubs.assertCode(Code.OK, it.getStatus()))
                 .thenRun(() -> consumed.add(topic));
     }
 
-    private <Q, R> CompletableFuture<?> call(BiConsumer<Q, StreamObserver<R>> method, Q request, Consumer<R> check) {
+    private <Q, R> CompletableFuture<?> call(
+            BiConsumer<Q, StreamObserver<R>> method, Q request, Consumer<R> check) {
         CompletableFuture<List<R>> end = new CompletableFuture<>();
         List<R> responses = new ArrayList<>();
-        method.accept(request, new StreamObserver<>() {
-            @Override
-            public void onNext(R response) { responses.add(response); }
+        method.accept(
+                request,
+                new StreamObserver<>() {
+                    @Override
+                    public void onNext(R response) {
+                        responses.add(response);
+                    }
 
-            @Override
-            public void onError(Throwable cause) { end.completeExceptionally(cause); }
+                    @Override
+                    public void onError(Throwable cause) {
+                        end.completeExceptionally(cause);
+                    }
 
-            @Override
-            public void onCompleted() { end.complete(responses); }
-        });
+                    @Override
+                    public void onCompleted() {
+                        end.complete(responses);
+                    }
+                });
         return watched(end.thenAccept(all -> all.forEach(check)));
     }
 
     private CompletableFuture<?> repeated(Supplier<CompletableFuture<?>> heartbeat) {
-        loops.group().schedule(() -> { repeated(heartbeat); }, HEARTBEAT_SECONDS, TimeUnit.SECONDS);
+        loops.group()
+                .schedule(
+                        () -> {
+                            repeated(heartbeat);
+                        },
+                        HEARTBEAT_SECONDS,
+                        TimeUnit.SECONDS);
         return heartbeat.get();
     }
 
     private CompletableFuture<?> watched(CompletableFuture<?> step) {
-        return step.whenComplete((done, cause) -> {
-            if (cause != null) {
-                failure.completeExceptionally(cause);
-            }
-        });
+        return step.whenComplete(
+                (done, cause) -> {
+                    if (cause != null) {
+                        failure.completeExceptionally(cause);
+                    }
+                });
     }
 }

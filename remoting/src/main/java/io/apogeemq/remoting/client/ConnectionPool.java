@@ -1,6 +1,5 @@
 package io.apogeemq.remoting.client;
 
-import io.netty.channel.EventLoop;
 import io.apogeemq.remoting.tls.Failures;
 import io.apogeemq.remoting.tls.TlsClient;
 import io.apogeemq.remoting.transport.ChannelConnection;
@@ -10,7 +9,7 @@ import io.apogeemq.remoting.transport.RemotingException;
 import io.apogeemq.remoting.transport.RequestReceiver;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.EventLoopGroup;
+import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -152,7 +151,11 @@ final class ConnectionPool {
             InetSocketAddress address, Consumer<Channel> prepare) {
         ChannelFuture connecting =
                 Channels.connect(
-                        loops, ofPeer == null ? Channels.dialler(loops) : Channels.diallerForPeer(loops, ofPeer, address), address,
+                        loops,
+                        ofPeer == null
+                                ? Channels.dialler(loops)
+                                : Channels.diallerForPeer(loops, ofPeer, address),
+                        address,
                         config.connectTimeout(),
                         config.connection(),
                         receiver,
@@ -162,20 +165,21 @@ final class ConnectionPool {
                 done -> {
                     if (done.isSuccess()) {
                         countIfForPeer(connecting.channel());
-connected.complete(connecting.channel());
+                        connected.complete(connecting.channel());
                     } else {
                         connected.completeExceptionally(done.cause());
                     }
                 });
-        return connected; }
+        return connected;
+    }
 
-/** Such sockets grow with the peers, so they must stop new ones before the store runs out of descriptors. */
-private void countIfForPeer(Channel channel) {
-  if (ofPeer != null && Channels.isSocket(channel)) {
-    loops.accepted().incrementAndGet();
-    channel.closeFuture().addListener(closed -> loops.accepted().decrementAndGet());
-  }
-}
+    /** Such sockets grow with the peers, so they must stop new ones before the store runs out of descriptors. */
+    private void countIfForPeer(Channel channel) {
+        if (ofPeer != null && Channels.isSocket(channel)) {
+            loops.accepted().incrementAndGet();
+            channel.closeFuture().addListener(closed -> loops.accepted().decrementAndGet());
+        }
+    }
 
     private void hand(String address, Channel channel, Opening opened) {
         ChannelConnection connection = channel.pipeline().get(ChannelConnection.class);

@@ -135,10 +135,10 @@ public final class RemotingServer implements Server {
     }
 
     private boolean admit(Channel channel) {
- if (!Channels.isSocket(channel)) { // the gateway has admitted its client, and charged it
-    connections.add(channel);
-    return true;
- }
+        if (!Channels.isSocket(channel)) { // the gateway has admitted its client, and charged it
+            connections.add(channel);
+            return true;
+        }
         if (loops.accepted().incrementAndGet() > config.maxConnections()) {
             loops.accepted().decrementAndGet();
             loops.watch().refusals().countSurplusConnection(channel.remoteAddress());

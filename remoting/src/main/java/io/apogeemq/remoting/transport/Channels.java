@@ -1,14 +1,14 @@
 package io.apogeemq.remoting.transport;
 
-import io.netty.channel.ChannelFactory;
-import io.netty.channel.EventLoop;
 import io.apogeemq.remoting.tls.TlsServer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import java.net.InetSocketAddress;
@@ -32,12 +32,19 @@ public final class Channels {
             InetSocketAddress address,
             ConnectionOptions options,
             Function<Channel, RequestReceiver> admit) {
-        ChannelFuture bound = listener(loops)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark(options))
-                .childHandler(accepting(loops, options, admit))
-                .bind(address);
- bound.addListener(done -> { if (done.isSuccess()) { loops.ownPorts().add(bound.channel(), it -> serve(it, loops, options, admit)); } });
- return bound;
+        ChannelFuture bound =
+                listener(loops)
+                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark(options))
+                        .childHandler(accepting(loops, options, admit))
+                        .bind(address);
+        bound.addListener(
+                done -> {
+                    if (done.isSuccess()) {
+                        loops.ownPorts()
+                                .add(bound.channel(), it -> serve(it, loops, options, admit));
+                    }
+                });
+        return bound;
     }
 
     /** Serves a channel that another listener has accepted, admitted and registered. */
@@ -45,9 +52,16 @@ public final class Channels {
             Channel accepted,
             EventLoops loops,
             ConnectionOptions options,
-            RequestReceiver receiver) { serve(accepted, loops, options, any -> receiver); }
+            RequestReceiver receiver) {
+        serve(accepted, loops, options, any -> receiver);
+    }
 
-private static void serve(Channel accepted, EventLoops loops, ConnectionOptions options, Function<Channel, RequestReceiver> admit) { accepted.config()
+    private static void serve(
+            Channel accepted,
+            EventLoops loops,
+            ConnectionOptions options,
+            Function<Channel, RequestReceiver> admit) {
+        accepted.config()
                 .setAllocator(loops.allocator())
                 .setWriteBufferWaterMark(waterMark(options))
                 .setOption(ChannelOption.TCP_NODELAY, true);
@@ -81,38 +95,53 @@ private static void serve(Channel accepted, EventLoops loops, ConnectionOptions 
     }
 
     /** Opens sockets on any of the threads. */
- public static Bootstrap dialler(EventLoops loops) { return sockets(loops, loops.group()); }
+    public static Bootstrap dialler(EventLoops loops) {
+        return sockets(loops, loops.group());
+    }
 
- /**
-  * For a server that connects once for each of its peers, on that peer's thread. A server in this process is reached
-  * without a socket.
-  */
- public static Bootstrap diallerForPeer(EventLoops loops, EventLoop thread, InetSocketAddress address) {
-    return loops.ownPorts().channelTo(address)
-        .map(channel -> new Bootstrap().group(thread).channelFactory((ChannelFactory<Channel>) () -> channel))
-        .orElseGet(() -> sockets(loops, thread));
- }
+    /**
+     * For a server that connects once for each of its peers, on that peer's thread. A server in this process is reached
+     * without a socket.
+     */
+    public static Bootstrap diallerForPeer(
+            EventLoops loops, EventLoop thread, InetSocketAddress address) {
+        return loops.ownPorts()
+                .channelTo(address)
+                .map(
+                        channel ->
+                                new Bootstrap()
+                                        .group(thread)
+                                        .channelFactory((ChannelFactory<Channel>) () -> channel))
+                .orElseGet(() -> sockets(loops, thread));
+    }
 
- private static Bootstrap sockets(EventLoops loops, EventLoopGroup threads) {
-    return new Bootstrap().group(threads).channel(loops.clientChannel()).option(ChannelOption.TCP_NODELAY, true);
- }
+    private static Bootstrap sockets(EventLoops loops, EventLoopGroup threads) {
+        return new Bootstrap()
+                .group(threads)
+                .channel(loops.clientChannel())
+                .option(ChannelOption.TCP_NODELAY, true);
+    }
 
- /** Whether it takes a file descriptor. */
- public static boolean isSocket(Channel channel) { return !(channel instanceof InProcessChannel); }
+    /** Whether it takes a file descriptor. */
+    public static boolean isSocket(Channel channel) {
+        return !(channel instanceof InProcessChannel);
+    }
 
- /**
+    /**
      * Starts connecting; the channel's last handler is its {@link ChannelConnection}.
      *
      * @param prepare gets the channel before it connects
      */
     public static ChannelFuture connect(
             EventLoops loops,
-            Bootstrap dialler, InetSocketAddress address,
+            Bootstrap dialler,
+            InetSocketAddress address,
             Duration timeout,
             ConnectionOptions options,
             RequestReceiver receiver,
-            Consumer<Channel> prepare) { return dialler
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))
+            Consumer<Channel> prepare) {
+        return dialler.option(
+                        ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))
                 .option(ChannelOption.ALLOCATOR, loops.allocator())
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark(options))
                 .handler(

@@ -177,9 +177,11 @@ public final class EventLoops implements AutoCloseable {
         return accepted;
     }
 
-    OwnPorts ownPorts() { return ownPorts; }
+    OwnPorts ownPorts() {
+        return ownPorts;
+    }
 
-/** The state shared by the connections of the calling io thread. */
+    /** The state shared by the connections of the calling io thread. */
     IoThreadState ioThreadState() {
         return ioThreadState.get();
     }

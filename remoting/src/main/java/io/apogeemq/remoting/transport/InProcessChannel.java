@@ -1,18 +1,19 @@
 package io.apogeemq.remoting.transport;
 
-import io.netty.channel.AbstractChannel;
-import io.netty.channel.ChannelMetadata;
-import io.netty.channel.Channel;
-import java.net.SocketAddress;
-import io.netty.channel.DefaultChannelConfig;
-import java.net.InetSocketAddress;
-import io.netty.channel.ChannelPromise;
-import java.io.IOException;
-import io.netty.channel.EventLoop;
-import io.netty.channel.ChannelConfig;
-import io.netty.util.ReferenceCountUtil;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.AbstractChannel;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelMetadata;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultChannelConfig;
+import io.netty.channel.EventLoop;
+import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+
 /**
  * One end of a connection to a server on the same io threads. It behaves like a socket with a small buffer,
  * but takes no file descriptor and no port. Netty's LocalChannel needs threads of its own, and has no back
@@ -24,12 +25,13 @@ final class InProcessChannel extends AbstractChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
     private static final int BUFFER_BYTES = 64 * 1024;
 
-    private final ChannelConfig config = new DefaultChannelConfig(this) {
-        @Override
-        protected void autoReadCleared() {
-            wantsRead = false;
-        }
-    };
+    private final ChannelConfig config =
+            new DefaultChannelConfig(this) {
+                @Override
+                protected void autoReadCleared() {
+                    wantsRead = false;
+                }
+            };
     private final InetSocketAddress address;
     private final InProcessChannel peer;
     private final Runnable deliver = this::deliver;
@@ -66,11 +68,15 @@ final class InProcessChannel extends AbstractChannel {
         int room = (int) Math.min(BUFFER_BYTES, unsent.totalPendingWriteBytes());
         ByteBuf copy = alloc().directBuffer(room, room);
         try {
-            unsent.forEachFlushedMessage(message -> {
-                ByteBuf bytes = (ByteBuf) message;
-                copy.writeBytes(bytes, bytes.readerIndex(), Math.min(bytes.readableBytes(), copy.writableBytes()));
-                return copy.isWritable();
-            });
+            unsent.forEachFlushedMessage(
+                    message -> {
+                        ByteBuf bytes = (ByteBuf) message;
+                        copy.writeBytes(
+                                bytes,
+                                bytes.readerIndex(),
+                                Math.min(bytes.readableBytes(), copy.writableBytes()));
+                        return copy.isWritable();
+                    });
         } catch (InternalError e) {
             copy.release();
             throw new IOException("a mapped file can't be read", e);

@@ -1,12 +1,13 @@
 package io.apogeemq.remoting.transport;
 
 import io.netty.channel.Channel;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+
 /**
  * The ports that are served on one set of io threads, for connections that need not leave the process.
  *
@@ -42,7 +43,9 @@ final class OwnPorts {
         for (Port port : open) {
             if (port.isAt(server)) {
                 int number = 1 + Math.floorMod(clients.getAndIncrement(), CLIENT_PORTS);
-                var channel = new InProcessChannel(new InetSocketAddress(server.getAddress(), number), server);
+                var channel =
+                        new InProcessChannel(
+                                new InetSocketAddress(server.getAddress(), number), server);
                 port.serve().accept(channel.otherEnd());
                 return Optional.of(channel);
             }

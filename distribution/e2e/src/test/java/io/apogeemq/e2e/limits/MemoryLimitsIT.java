@@ -81,7 +81,8 @@ class MemoryLimitsIT {
                                         "{\"username\":\"root\",\"password\":\"hush-root\"}",
                                 "transactionTimeOut", "3600000",
                                 "mappedFileSizeCommitLog", "" + (128 << 20),
-                                "metricsPromExporterPort", "" + metricsPort), "-Xmx256m");
+                                "metricsPromExporterPort", "" + metricsPort),
+                        "-Xmx256m");
         root = connect("root", servers.broker(), 1);
         good = newUser("good", 1);
         behaving =

@@ -128,9 +128,12 @@ public final class Requests {
     }
 
     public static RemotingCommand consumer(
-            String group, int subscriptions, IntFunction<String> topic, int tags) { return consumer("c", group, subscriptions, topic, tags); }
+            String group, int subscriptions, IntFunction<String> topic, int tags) {
+        return consumer("c", group, subscriptions, topic, tags);
+    }
 
-public static RemotingCommand consumer(String clientId, String group, int subscriptions, IntFunction<String> topic, int tags) {
+    public static RemotingCommand consumer(
+            String clientId, String group, int subscriptions, IntFunction<String> topic, int tags) {
         String sets =
                 "'tagsSet':"
                         + list(tags, i -> "'t" + i + "'")
@@ -138,7 +141,9 @@ public static RemotingCommand consumer(String clientId, String group, int subscr
                         + list(tags, i -> "" + (1000 + i));
         return json(
                 RequestCode.HEART_BEAT,
-                "{'clientID':'" + clientId + "','consumerDataSet':[{'groupName':'"
+                "{'clientID':'"
+                        + clientId
+                        + "','consumerDataSet':[{'groupName':'"
                         + group
                         + "','subscriptionDataSet':"
                         + list(

@@ -1,8 +1,7 @@
 package io.apogeemq.e2e.scripts;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import java.util.stream.Collectors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.e2e.Deadline;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -119,16 +119,28 @@ class ScriptEnvironmentIT {
         "6144, 2, -XX:MaxDirectMemorySize=1g, -Xmx768m -XX:+UseSerialGC"
     })
     void aBrokerIsSizedByItsMachine(int mebibytes, int cores, String given, String added) {
-        String options = onMachine(mebibytes, cores, "JAVA_TOOL_OPTIONS='" + given + "'; run_sized broker Main");
+        String options =
+                onMachine(
+                        mebibytes,
+                        cores,
+                        "JAVA_TOOL_OPTIONS='" + given + "'; run_sized broker Main");
 
-        assertEquals(added, Stream.of(options.split(" ", -1))
-                .filter(it -> it.matches("-Xm.*|-XX:MaxDirect.*|-XX:\\+Use.*GC")).collect(Collectors.joining(" ")));
+        assertEquals(
+                added,
+                Stream.of(options.split(" ", -1))
+                        .filter(it -> it.matches("-Xm.*|-XX:MaxDirect.*|-XX:\\+Use.*GC"))
+                        .collect(Collectors.joining(" ")));
     }
 
     @ParameterizedTest
     @CsvSource({"256, ''", "768, started"})
     void aSmallContainerGetsNoSecondJvmForTheClassArchive(int mebibytes, String expected) {
-        assertEquals(expected, onMachine(mebibytes, 2, "APOGEE_CLASS_ARCHIVE=on; make_class_archive; echo ${!:+started}; wait"));
+        assertEquals(
+                expected,
+                onMachine(
+                        mebibytes,
+                        2,
+                        "APOGEE_CLASS_ARCHIVE=on; make_class_archive; echo ${!:+started}; wait"));
     }
 
     @Test
@@ -145,9 +157,16 @@ class ScriptEnvironmentIT {
 
     /** What the functions of the scripts print on such a machine, with echo for a JVM. */
     private static String onMachine(int mebibytes, int cores, String commands) {
-        String script = ". \"$0\"; JAVA=echo; available_memory() { echo %d; }; nproc() { echo %d; }; %s".formatted(mebibytes, cores, commands);
+        String script =
+                ". \"$0\"; JAVA=echo; available_memory() { echo %d; }; nproc() { echo %d; }; %s"
+                        .formatted(mebibytes, cores, commands);
         runs++;
-        try (OsProcess shell = OsProcess.start("run-" + runs, FOLDER, Map.of(), List.of("sh", "-c", script, install.script("mq-env.sh").toString()))) {
+        try (OsProcess shell =
+                OsProcess.start(
+                        "run-" + runs,
+                        FOLDER,
+                        Map.of(),
+                        List.of("sh", "-c", script, install.script("mq-env.sh").toString()))) {
             assertEquals(0, shell.awaitExit(Deadline.LONG), shell::toString);
             return String.join(" ", shell.out());
         }
