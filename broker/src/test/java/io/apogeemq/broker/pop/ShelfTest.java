@@ -26,7 +26,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group puts off many more messages than it may have in flight. The body and the key of each are its number. */
 class ShelfTest {
-    private static final int MAILS = 1200;
+    private static final int MAILS = Integer.getInteger("shelf.mails", 1200);
     private static final String LIMIT = "maxPopLeasesPerGroup=100";
 
     @TempDir Path directory;
@@ -109,6 +111,52 @@ class ShelfTest {
         group.ackAll(List.of(free.get(0), behind.get(0)));
         broker.skip(Duration.ofHours(2));
         expectAllBut(1, 7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withAnyTimesEachMessageIsFinishedOnceAndNoneComesEarly(boolean isByKey) {
+        long seed = Long.getLong("shelf.seed", System.nanoTime());
+        System.out.println("shelf.seed=" + seed);
+        var random = new Random(seed);
+        start(new BrokerFixture(directory, "maxPopLeasesPerGroup=" + MAILS), "");
+        if (isByKey) {
+            group.setGroup("'attributes':{'+order':'key'}");
+        }
+        int all = MAILS + 100;
+        IntStream.range(MAILS, all)
+                .forEach(it -> group.sendWith(0, key(it - MAILS), Integer.toString(it)));
+        var finished = new BitSet();
+        Receipt[] receipts = new Receipt[all];
+        int[] dueHour = new int[all];
+        for (int hour = 0; finished.cardinality() < all; hour++) {
+            for (var mails = hour > 8 ? next() : group.pop("pollTime", 150);
+                    !mails.isEmpty();
+                    mails = group.pop()) {
+                for (PoppedMessage mail : mails) {
+                    int id = Integer.parseInt(Popper.bodies(List.of(mail)).get(0));
+                    assertFalse(
+                            finished.get(id) || hour < dueHour[id], id + " is repeated or early");
+                    assertTrue(
+                            !isByKey || id < MAILS || finished.get(id - MAILS), id + " overtakes");
+                    receipts[id] = mail.receipt();
+                    dueHour[id] = hour + 1 + random.nextInt(5);
+                    assertEquals(
+                            SUCCESS,
+                            group.change(mail.receipt(), (dueHour[id] - hour) * HOUR).code());
+                    int done = hour > 3 ? id : random.nextInt(all);
+                    if (dueHour[done] > hour && !finished.get(done)) {
+                        assertEquals(SUCCESS, group.ack(receipts[done]));
+                        finished.set(done);
+                    }
+                }
+            }
+            if (hour == 2) {
+                broker.restart();
+            }
+            broker.skip(Duration.ofHours(1));
+        }
+        awaitThat(() -> group.committed(0) == all);
     }
 
     @Test
@@ -255,7 +303,7 @@ class ShelfTest {
             }
         }
         assertTrue(heapOfLeases() > 0);
-        awaitThat(() -> heapOfLeases() < MAILS * 36);
+        awaitThat(() -> heapOfLeases() < MAILS * 36L);
         assertEquals(MAILS, waiting());
         return receipts;
     }
