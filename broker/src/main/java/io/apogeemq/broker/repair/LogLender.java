@@ -46,6 +46,9 @@ public final class LogLender implements AutoCloseable {
     /** How far the port of the VIP channel is below the main one. */
     static final int PORTS_BELOW = 2;
 
+    /** In the answer to READ_LOG: the addresses of the other members at the site of the lender. */
+    static final String MEMBERS_FIELD = "members";
+
     /** Most starts are over by then, and open no port. */
     private static final Duration DELAY = Duration.ofSeconds(1);
 
@@ -87,7 +90,14 @@ public final class LogLender implements AutoCloseable {
                     ownLog.read(header.from(), Math.min(header.maxBytes(), MAX_READ_BYTES));
             byte[] bytes = new byte[read.limit()];
             read.get(0, bytes);
-            reply.succeed(members.historyAt(header.from()), bytes);
+            var history = members.historyAt(header.from());
+            String neighbours = String.join(";", members.atThisSite());
+            reply.succeed(
+                    out -> {
+                        history.write(out);
+                        out.put(MEMBERS_FIELD, neighbours);
+                    },
+                    bytes);
         } catch (IOException e) {
             reply.fail(ResponseCode.SYSTEM_ERROR, "the log can't be read: " + e.getMessage());
         }

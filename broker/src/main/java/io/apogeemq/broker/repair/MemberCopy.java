@@ -14,7 +14,10 @@ import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.repair.LogCopy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /**
  * The log of another member, over the network. RocketMQ's brokers and earlier releases don't know READ_LOG, so they
@@ -27,17 +30,19 @@ final class MemberCopy implements LogCopy {
     private final BrokerIdentity identity;
     private final BrokerCalls calls;
     private final int fileBytes;
-    private final LongFunction<ReadLogResponseHeader> ownHistory;
+    private final Optional<LongFunction<ReadLogResponseHeader>> ownHistory;
     private final String address;
     private String asked; // the address at which it has answered last
     private boolean readsRecords;
+    private String members = ""; // of its last answer
 
+    /** @param ownHistory empty for a member at the other site */
     MemberCopy(
             BrokerIdentity identity,
             String address,
             BrokerCalls calls,
             int fileBytes,
-            LongFunction<ReadLogResponseHeader> ownHistory) {
+            Optional<LongFunction<ReadLogResponseHeader>> ownHistory) {
         this.identity = identity;
         this.address = address;
         this.asked = address;
@@ -60,6 +65,19 @@ final class MemberCopy implements LogCopy {
         }
     }
 
+    /** Those of this site are known already. */
+    @Override
+    public List<LogCopy> neighbours() {
+        if (ownHistory.isPresent()) {
+            return List.of();
+        }
+        return Stream.of(members.split(";"))
+                .filter(it -> MembersFile.isAddress(it) && !it.equals(identity.address()))
+                .limit(MembersFile.MAX_MEMBERS)
+                .<LogCopy>map(it -> new MemberCopy(identity, it, calls, fileBytes, ownHistory))
+                .toList();
+    }
+
     private Part readLog(long from, int wantedBytes) throws IOException {
         var header =
                 new ReadLogRequestHeader(
@@ -72,11 +90,11 @@ final class MemberCopy implements LogCopy {
         if (!response.isSuccess()) {
             throw new IOException(response.remark());
         }
+        members = response.fields().stringOr(LogLender.MEMBERS_FIELD, "");
+        var history = response.fields().as(ReadLogResponseHeader.class);
         return new Part(
                 ByteBuffer.wrap(response.body()),
-                response.fields()
-                        .as(ReadLogResponseHeader.class)
-                        .sameBelow(ownHistory.apply(from)));
+                ownHistory.map(it -> history.sameBelow(it.apply(from))).orElse(0L));
     }
 
     /** A member that is starting answers on another port: {@link LogLender}. */

@@ -24,7 +24,7 @@ final class MembersFile {
 
     private static final Logger log = LoggerFactory.getLogger(MembersFile.class);
 
-    private static final int MAX_MEMBERS = 16;
+    static final int MAX_MEMBERS = 16;
 
     /** Only the time in which this broker runs counts. */
     private static final Duration FORGOTTEN_AFTER = Duration.ofDays(1);
@@ -72,13 +72,17 @@ final class MembersFile {
         return all;
     }
 
+    static boolean isAddress(String text) {
+        return text.matches("\\S+:\\d{1,5}");
+    }
+
     private void read() {
         try {
             long now = clock.nanoTime();
             byte[] content = file.read(it -> it[it.length - 1] == '\n').orElse(new byte[0]);
             new String(content, StandardCharsets.UTF_8)
                     .lines()
-                    .filter(it -> it.matches("\\S+:\\d{1,5}"))
+                    .filter(MembersFile::isAddress)
                     .forEach(it -> seenNanos.putIfAbsent(it, now - seenNanos.size()));
         } catch (IOException e) {
             log.warn("a file can't be read, check the disk file={}", file.path(), e);

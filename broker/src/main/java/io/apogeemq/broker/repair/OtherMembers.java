@@ -44,7 +44,6 @@ public final class OtherMembers implements LogCopies {
     private static final int ASKED_STANDBYS = 3;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    private static final ReadLogResponseHeader NO_HISTORY = new ReadLogResponseHeader(0, 0, 0);
 
     /** The broker as it was started. */
     public record Config(
@@ -118,6 +117,11 @@ public final class OtherMembers implements LogCopies {
     public void metAtOtherSite(String address) {
         hasMetOne = true;
         ofOtherSite.with(List.of(address));
+    }
+
+    /** The other site meets only the master of this one, and learns of these from it. */
+    List<String> atThisSite() {
+        return ofThisSite.with(List.of());
     }
 
     boolean knows(String address) {
@@ -204,7 +208,7 @@ public final class OtherMembers implements LogCopies {
                 address,
                 calls,
                 config.fileBytes(),
-                isOfThisSite ? this::historyAt : at -> NO_HISTORY);
+                isOfThisSite ? Optional.of(this::historyAt) : Optional.empty());
     }
 
     /** What this broker knows of the epoch in which the log at an offset was written. */

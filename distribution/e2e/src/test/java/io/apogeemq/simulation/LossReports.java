@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -38,26 +39,17 @@ final class LossReports {
         this.ledger = ledger;
     }
 
-    /** @param readable all that the master serves, by name */
-    void check(Map<String, MessageExt> readable, Runnable restartAll) {
-        Set<String> setAside = copies.setAside();
-        setAside.addAll(copies.inArchive());
-        List<Ledger.Message> unreadable =
-                ledger.unexpired().filter(it -> !readable.containsKey(it.name())).toList();
-        List<Ledger.Message> evident =
-                unreadable.stream()
-                        .filter(
-                                it ->
-                                        setAside.contains(it.name())
-                                                || isInGap(it, readable.values()))
-                        .toList();
-        log.info("unreadable={} evident={}", unreadable.size(), evident.size());
+    /**
+     * @param readable all that the master serves, by name
+     * @param restartAll returns what it serves afterwards, since a start tries each repair again
+     */
+    void check(Map<String, MessageExt> readable, Supplier<Map<String, MessageExt>> restartAll) {
+        List<Ledger.Message> evident = evident(readable);
         if (evident.isEmpty()) {
             return;
         }
         requireReported(evident, "");
-        restartAll.run();
-        requireReported(evident, " after a restart");
+        requireReported(evident(restartAll.get()), " after a restart");
         for (BrokerHost broker : deployment.brokers()) {
             deployment
                     .terminal(deployment.active())
@@ -67,6 +59,15 @@ final class LossReports {
         time.check(
                 examine().stream().noneMatch(it -> it.kind() == Kind.MESSAGES_LOST),
                 () -> "doctor reports a loss that is acknowledged");
+    }
+
+    private List<Ledger.Message> evident(Map<String, MessageExt> readable) {
+        Set<String> setAside = copies.setAside();
+        setAside.addAll(copies.inArchive());
+        return ledger.unexpired()
+                .filter(it -> !readable.containsKey(it.name()))
+                .filter(it -> setAside.contains(it.name()) || isInGap(it, readable.values()))
+                .toList();
     }
 
     private static boolean isInGap(Ledger.Message message, Collection<MessageExt> readable) {

@@ -118,9 +118,10 @@ final class MishapScenario {
         ledger.checkLastCopies();
     }
 
-    private void restartAll() {
+    private Map<String, MessageExt> restartAll() {
         deployment.brokers().forEach(it -> it.kill(0));
         remedies.heal();
+        return traffic.readAll();
     }
 
     private void watchCopies() {

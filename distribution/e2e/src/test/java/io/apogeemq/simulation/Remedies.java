@@ -108,6 +108,9 @@ final class Remedies {
                     ask(slave, RequestCode.GET_BROKER_HA_STATUS)
                             .map(it -> HaStatus.fromJson(it).state())
                             .orElse("silent");
+            if (state.contains("has copied nothing")) {
+                return trouble(slave + " waits for its standby", () -> rejoin(site));
+            }
             if (!state.equals("following")) {
                 boolean refuses =
                         state.contains("lacks confirmed") || state.contains("none of our");

@@ -356,4 +356,38 @@ class ScriptedMishapsTest {
                     it.deployment.active().promoteSlave();
                 });
     }
+
+    @Test
+    void aMasterRepairsItsLogFromASlaveAtTheOtherSite() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 2, false, true, LONG_LOG),
+                it -> {
+                    it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
+                    long second = it.fillLog(2);
+                    it.fillLog(3);
+                    it.remedies.promote(it.deployment.standby().orElseThrow(), false);
+                    it.pass(7);
+                    for (Site site : it.deployment.sites) {
+                        for (int at = 5000; at < 25_000; at += 4000) {
+                            it.mishaps.damage(
+                                    site.master(), DamagedLogs.Kind.ZEROED_PAGE, second, at, 0);
+                        }
+                    }
+                });
+    }
+
+    @Test
+    void doctorCountsDamageOnBothSidesOfTheCheckpoint() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                it -> {
+                    it.traffic.stop();
+                    sendPlain(it, 10);
+                    it.deployment.master().stop(0);
+                    it.pass(2);
+                    sendPlain(it, 60);
+                    it.mishaps.damage(
+                            it.deployment.master(), DamagedLogs.Kind.SHORTENED_FILE, 0, 12_000, 0);
+                });
+    }
 }

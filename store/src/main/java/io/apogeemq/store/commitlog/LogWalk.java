@@ -210,16 +210,20 @@ public final class LogWalk implements AutoCloseable {
         staleRecords = 0;
         sawBytes = check != RecordCheck.EMPTY;
         rangeUnreadable = window.hasUnreadable();
-        why =
-                rangeUnreadable
-                        ? "read error: " + window.readProblem()
-                        : RecordDiagnosis.of(
-                                window.bytes(),
-                                window.index(at - file.firstOffset()),
-                                window.index(window.end()),
-                                at,
-                                file.endOffset() - at);
+        why = rangeUnreadable ? "read error: " + window.readProblem() : diagnosis(file);
         searchAt = behind(file, at);
+    }
+
+    private String diagnosis(LogFile file) {
+        if (limit - at < RecordLayout.BLANK_BYTES) { // the window does not have them
+            return "too few bytes for a record";
+        }
+        return RecordDiagnosis.of(
+                window.bytes(),
+                window.index(at - file.firstOffset()),
+                window.index(window.end()),
+                at,
+                file.endOffset() - at);
     }
 
     /** Where the search goes on behind a place that was just inspected, see {@link RecordExtent}. */

@@ -125,7 +125,9 @@ final class DamageLosses {
     private Tally count(LogSpan span) throws IOException {
         EntryCounts counts = EntryCounts.of(queues, span.from(), span.to());
         if (!counts.entries().isEmpty()) {
-            return new Tally(counts.entries(), true);
+            // After a crash, the queues know only the part before the checkpoint.
+            return new Tally(counts.entries(), true)
+                    .plus(new Tally(counts.gaps(), counts.gaps().isEmpty()));
         }
         // The dispatch has never seen these records, or they belong to no queue.
         var log = new FileCopy("this store", files, LogFile.of(files, layout.commitLogDir()));

@@ -51,7 +51,6 @@ public final class EntryCounts {
         long end = queue.firstKept(to, first, max);
         if (first < end) {
             entries.merge(queue.topic(), end - first, Long::sum);
-            return;
         }
         long blanks = queue.blanksOfGapAt(end, entry);
         if (blanks > 0) {
@@ -105,7 +104,7 @@ public final class EntryCounts {
         return Map.copyOf(entries);
     }
 
-    /** The offsets that the other queues skip there, because the dispatch found no record. */
+    /** The offsets that the queues skip there, because the dispatch found no record. */
     public Map<String, Long> gaps() {
         return Map.copyOf(gaps);
     }

@@ -2,6 +2,7 @@ package io.apogeemq.store.repair;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /** Another copy of a log, which may be damaged, shorter, or of another history. Confined to one thread. */
 public interface LogCopy {
@@ -30,5 +31,10 @@ public interface LogCopy {
 
     default ByteBuffer bytes(long from, int wantedBytes) throws IOException {
         return read(from, wantedBytes).bytes();
+    }
+
+    /** Further copies that this one has named in its answers. */
+    default List<LogCopy> neighbours() {
+        return List.of();
     }
 }

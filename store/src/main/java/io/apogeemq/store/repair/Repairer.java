@@ -12,10 +12,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -32,6 +36,9 @@ public final class Repairer {
 
     /** Between two attempts to reach a copy. */
     static final Duration RETRY = Duration.ofMillis(200);
+
+    /** An attempt that knows so many copies takes no further neighbour. */
+    private static final int MAX_COPIES = 64;
 
     /**
      * The repairs so far.
@@ -226,12 +233,14 @@ public final class Repairer {
 
         private final LogCopies.Session session;
         private final List<LogCopy> answering;
+        private final Set<String> names = new HashSet<>();
         private final BooleanSupplier goesOn;
         private String trouble;
 
         private Attempt(LogCopies.Session session, BooleanSupplier goesOn) {
             this.session = session;
             this.answering = new ArrayList<>(session.copies());
+            answering.forEach(it -> names.add(it.name()));
             this.goesOn = goesOn;
             this.trouble = answering.isEmpty() ? "no other member is known" : "";
         }
@@ -239,7 +248,9 @@ public final class Repairer {
         Outcome mend(Damage damage, RecordScanner scanner, long foundNanos) {
             List<LogSpan> mended = new ArrayList<>();
             boolean isUnproven = false;
-            for (LogCopy copy : List.copyOf(answering)) {
+            Deque<LogCopy> toAsk = new ArrayDeque<>(answering);
+            while (!toAsk.isEmpty()) {
+                LogCopy copy = toAsk.remove();
                 List<LogSpan> left = without(damage.span(), mended);
                 if (left.isEmpty()) {
                     break;
@@ -262,6 +273,12 @@ public final class Repairer {
                 }
                 count(written, copy, foundNanos);
                 mended.addAll(written);
+                for (LogCopy other : copy.neighbours()) {
+                    if (names.size() < MAX_COPIES && names.add(other.name())) {
+                        answering.add(other);
+                        toAsk.add(other);
+                    }
+                }
             }
             List<LogSpan> left = without(damage.span(), mended);
             return new Outcome(mended, left, left.isEmpty() ? "" : trouble, isUnproven);
