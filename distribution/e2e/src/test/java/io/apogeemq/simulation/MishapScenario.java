@@ -105,7 +105,7 @@ final class MishapScenario {
 
         log.info("the mishaps are over");
         remedies.heal();
-        remedies.adopt();
+        remedies.takeOverArchive();
         pass(2);
         traffic.stop();
         pass(1);

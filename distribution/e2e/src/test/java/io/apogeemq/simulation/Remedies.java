@@ -140,8 +140,16 @@ final class Remedies {
         return trouble("the clients' site is not active", () -> promote(longer, true));
     }
 
+    /** As the manual says for a restored store, and for a site that stays although another has once replaced it. */
+    void takeOverArchive() {
+        adopt();
+        deployment.run(deployment.active(), "archiveRelease");
+        time.sleep(2 * Timeline.SECOND);
+        adopt();
+    }
+
     /** Brings back the archived messages that the master's store does not know. */
-    void adopt() {
+    private void adopt() {
         deployment.run(deployment.active(), "archiveAdopt --all");
     }
 
