@@ -123,7 +123,11 @@ public final class NamesrvServer implements AutoCloseable {
                                                 ""),
                         Guard::close);
         KvConfigs kv = part("kv-configs", this::openKvConfigs, none -> {});
-        RegistryThread registry = part("registry", RegistryThread::new, RegistryThread::close);
+        RegistryThread registry =
+                part(
+                        "registry",
+                        () -> new RegistryThread(loops.watch().tasks()),
+                        RegistryThread::close);
         BoundedExecutor admin =
                 part(
                         "admin",

@@ -25,6 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * RocketMQ 4's ACL files: {@code plain_acl.yml}, then the YAML files in the folder {@code acl} beside it. A file with an
@@ -43,6 +44,7 @@ final class AclFiles {
     private static final long ROOM_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
     private final Optional<Path> main;
+    private final Logger readings;
     private final ReentrantLock lock = new ReentrantLock();
     private Map<Path, String> seen =
             Map.of(); // guarded by lock; the state of each file at the last poll
@@ -50,18 +52,28 @@ final class AclFiles {
     private volatile List<AclFile> files = List.of(); // written under lock
     private volatile String problem = ""; // the same
 
-    private AclFiles(Optional<Path> main) {
+    private AclFiles(Optional<Path> main, Logger readings) {
+        this.readings = readings;
         this.main = main;
     }
 
     /** For a broker that reads none. */
     static AclFiles none() {
-        return new AclFiles(Optional.empty());
+        return new AclFiles(Optional.empty(), log);
     }
 
     /** @throws MqException if there is no file, or one has an error */
     static AclFiles load(Path main) {
-        var files = new AclFiles(Optional.of(main.toAbsolutePath().normalize()));
+        return load(main, log);
+    }
+
+    /** The same without a word in the log, for a check that is made all the time. */
+    static AclFiles loadQuietly(Path main) {
+        return load(main, NOPLogger.NOP_LOGGER);
+    }
+
+    private static AclFiles load(Path main, Logger readings) {
+        var files = new AclFiles(Optional.of(main.toAbsolutePath().normalize()), readings);
         files.reload(true);
         if (!files.problem.isEmpty()) {
             throw new MqException(ErrorCategory.CALLER, files.problem);
@@ -207,11 +219,11 @@ final class AclFiles {
                 .sum();
     }
 
-    private static AclFile read(Path path, Optional<AclFile> old, long roomBytes) {
+    private AclFile read(Path path, Optional<AclFile> old, long roomBytes) {
         try (InputStream in = Files.newInputStream(path)) {
             Optional<AclFile> file =
                     AclFileReader.read(
-                            path, in.readNBytes(YamlFile.MAX_BYTES + 1), roomBytes, log::warn);
+                            path, in.readNBytes(YamlFile.MAX_BYTES + 1), roomBytes, readings::warn);
             if (file.isEmpty() && old.isPresent() && !old.get().equals(AclFile.empty(path))) {
                 // as a full disk leaves it
                 throw new MqException(
@@ -220,7 +232,8 @@ final class AclFiles {
             }
             AclFile content = file.orElse(AclFile.empty(path));
             if (!old.equals(Optional.of(content))) {
-                log.info("read an ACL file file={} accounts={}", path, content.accounts().size());
+                readings.info(
+                        "read an ACL file file={} accounts={}", path, content.accounts().size());
             }
             return content;
         } catch (IOException e) {

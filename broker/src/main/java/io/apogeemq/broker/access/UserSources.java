@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -37,6 +38,10 @@ public final class UserSources {
 
     /** @throws ConfigException if a file is missing, or has an error */
     public UserSources(ConfigValues values) {
+        this(values, AclFiles::load);
+    }
+
+    private UserSources(ConfigValues values, Function<Path, AclFiles> load) {
         AccessConfig access = AccessConfig.of(values);
         initialUser =
                 access.initialUser()
@@ -63,7 +68,15 @@ public final class UserSources {
                 !access.aclEnable()
                         && access.isEnabled()
                         && Boolean.parseBoolean(values.text(UserKeys.MIGRATE_AUTH_FROM_V1_ENABLED));
-        files = access.aclEnable() || isMigrating ? aclFiles(values, isMigrating) : AclFiles.none();
+        files =
+                access.aclEnable() || isMigrating
+                        ? aclFiles(values, isMigrating, load)
+                        : AclFiles.none();
+    }
+
+    /** Throws what the constructor would, and logs nothing. */
+    public static void check(ConfigValues values) {
+        new UserSources(values, AclFiles::loadQuietly);
     }
 
     private static List<Secret> keysIn(Path file) {
@@ -79,11 +92,12 @@ public final class UserSources {
         return keys;
     }
 
-    private static AclFiles aclFiles(ConfigValues values, boolean isOptional) {
+    private static AclFiles aclFiles(
+            ConfigValues values, boolean isOptional, Function<Path, AclFiles> load) {
         Path main = values.path(UserKeys.PLAIN_ACL_FILE).orElseGet(UserSources::usualAclFile);
         return isOptional && !AclFiles.areAt(main)
                 ? AclFiles.none()
-                : reading(values, UserKeys.PLAIN_ACL_FILE, () -> AclFiles.load(main));
+                : reading(values, UserKeys.PLAIN_ACL_FILE, () -> load.apply(main));
     }
 
     /** In this installation, or in the one of RocketMQ that it replaces. */

@@ -6,6 +6,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +26,17 @@ public final class BoundedExecutor implements Workers {
 
     private final String name;
     private final ThreadPoolExecutor pool;
+    private final Consumer<Throwable> onFailure;
 
     /** Threads are named {@code name-0}, {@code name-1} and so on. */
     public BoundedExecutor(String name, int threads, int queueCapacity) {
+        this(name, threads, queueCapacity, logged -> {});
+    }
+
+    /** The same with a listener for what tasks throw. */
+    public BoundedExecutor(
+            String name, int threads, int queueCapacity, Consumer<Throwable> onFailure) {
+        this.onFailure = onFailure;
         this.name = name;
         AtomicInteger nextNumber = new AtomicInteger();
         this.pool =
@@ -95,6 +104,7 @@ public final class BoundedExecutor implements Workers {
             task.run();
         } catch (Throwable t) { // the boundary of the pool's threads
             log.error("task failed executor={}", name, t);
+            onFailure.accept(t);
         }
     }
 }

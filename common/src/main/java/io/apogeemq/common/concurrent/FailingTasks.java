@@ -86,6 +86,12 @@ public final class FailingTasks {
         failed(task, describe(cause));
     }
 
+    /** Notes the failure of work that is not tried again. It stays listed while more follow. */
+    public void failedOnce(String task, Throwable cause) {
+        failed(task, cause);
+        succeeded(task);
+    }
+
     /** Notes a successful attempt, or that the task is not needed any more. Cheap. */
     public void succeeded(String task) {
         Failures known = failures.get(task);

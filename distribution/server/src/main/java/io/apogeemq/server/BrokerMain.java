@@ -139,7 +139,7 @@ public final class BrokerMain implements ServerProgram {
 
     /** Throws what a start would throw for these settings, and for the files of users that they name. */
     static ConfigValues checked(Start start, ConfigValues values) {
-        new UserSources(
+        UserSources.check(
                 BrokerConfig.of(values, Optional.of(start.brokerFile()), start.stateDir())
                         .values());
         return values;

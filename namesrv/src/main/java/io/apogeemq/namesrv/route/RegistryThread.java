@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.route;
 
+import io.apogeemq.common.concurrent.FailingTasks;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -7,6 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,15 +26,26 @@ public final class RegistryThread implements Executor, AutoCloseable {
 
     private final AtomicInteger queued = new AtomicInteger();
     private final ScheduledExecutorService thread;
+    private final Consumer<Throwable> onFailure;
 
     /** The thread starts with the first task. */
     public RegistryThread() {
         this(newThread());
     }
 
+    /** The same, and listed among these while its tasks throw. */
+    public RegistryThread(FailingTasks tasks) {
+        this(newThread(), e -> tasks.failedOnce(NAME, e));
+    }
+
     /** Runs on the single thread of this executor, and closes it. */
     public RegistryThread(ScheduledExecutorService thread) {
+        this(thread, logged -> {});
+    }
+
+    private RegistryThread(ScheduledExecutorService thread, Consumer<Throwable> onFailure) {
         this.thread = thread;
+        this.onFailure = onFailure;
     }
 
     private static ScheduledExecutorService newThread() {
@@ -105,11 +118,12 @@ public final class RegistryThread implements Executor, AutoCloseable {
         }
     }
 
-    private static void runLogged(Runnable task) {
+    private void runLogged(Runnable task) {
         try {
             task.run();
         } catch (Throwable t) { // the boundary of the registry thread
             log.error("changing the registry failed", t);
+            onFailure.accept(t);
         }
     }
 }

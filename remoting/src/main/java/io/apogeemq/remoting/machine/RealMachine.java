@@ -47,7 +47,8 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
 
     @Override
     public Workers workers(String name, int threads, int queueCapacity) {
-        return new BoundedExecutor(name, threads, queueCapacity);
+        return new BoundedExecutor(
+                name, threads, queueCapacity, e -> watch().tasks().failedOnce(name, e));
     }
 
     @Override

@@ -25,7 +25,6 @@ public final class VitalsRequests {
     public static final Permission PERMISSION = Permission.cluster(Action.GET);
 
     private static final int MAX_GATEWAYS = 64;
-    private static final int MAX_REPORT_BYTES = 32 * 1024;
 
     private final ProcessWatch process;
     private final Supplier<Health> health;
@@ -59,9 +58,9 @@ public final class VitalsRequests {
 
     /** Handles REPORT_GATEWAY. */
     public void takeReport(RemotingCommand request, Reply reply) {
-        if (request.body().readableBytes() > MAX_REPORT_BYTES) {
+        if (request.body().readableBytes() > Vitals.Gateway.MAX_BYTES) {
             throw RequestRefused.invalid(
-                    "the report of a gateway has at most " + MAX_REPORT_BYTES + " bytes");
+                    "the report of a gateway has at most " + Vitals.Gateway.MAX_BYTES + " bytes");
         }
         Vitals.Gateway told = WireJson.object(request.bodyBytes()).as(Vitals.Gateway.class);
         String host = reply.connection().remoteAddress().getHostString();

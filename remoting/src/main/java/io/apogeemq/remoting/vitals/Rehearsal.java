@@ -2,6 +2,7 @@ package io.apogeemq.remoting.vitals;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.config.ConfigException;
+import io.apogeemq.common.config.ConfigProblem;
 import io.apogeemq.remoting.protocol.inspect.Vitals;
 import io.apogeemq.remoting.tls.TlsFiles;
 import io.apogeemq.remoting.tls.TlsSettings;
@@ -49,15 +50,19 @@ public final class Rehearsal {
     private Vitals.NextStart read() {
         try {
             return new Vitals.NextStart(List.of(), TlsFiles.expiries(settings.get()));
-        } catch (ConfigException e) { // its text may quote a line with a secret
+        } catch (ConfigException e) {
             return new Vitals.NextStart(
-                    e.problems().stream()
-                            .map(it -> "the setting at " + it.source() + " can't be used")
-                            .distinct()
-                            .toList(),
-                    Map.of());
+                    e.problems().stream().map(Rehearsal::place).distinct().toList(), Map.of());
         } catch (RuntimeException e) {
             return new Vitals.NextStart(List.of(String.valueOf(e.getMessage())), Map.of());
         }
+    }
+
+    /** The text of a problem may quote a secret, and so may the key of a broken line. */
+    private static String place(ConfigProblem problem) {
+        boolean isLine = problem.source().matches(".*:\\d+");
+        return "the setting "
+                + (isLine ? "at " + problem.source() : problem.key())
+                + " is wrong, or the file that it names";
     }
 }

@@ -78,15 +78,26 @@ public final class GatewayReports implements AutoCloseable {
 
     /** The answers don't matter: brokers of earlier releases refuse the report, and the next one follows soon. */
     private void report(boolean isStopping) {
-        Vitals all = process.vitals(true, true, "serving gRPC", Optional.empty());
-        Vitals brief = all.withRefusals(all.refusals().stream().limit(MAX_REFUSALS).toList());
-        byte[] body = new Vitals.Gateway("", port, isStopping, 0, brief).toJson();
+        byte[] body =
+                body(
+                        process.vitals(true, true, "serving gRPC", Optional.empty()),
+                        isStopping,
+                        MAX_REFUSALS);
         Clock.SYSTEM.awaitEnd(
                 CompletableFuture.allOf(
                         brokers.stream()
                                 .map(it -> send(it, body))
                                 .toArray(CompletableFuture[]::new)),
                 TIMEOUT);
+    }
+
+    /** Clients choose the names in refusals, and long ones must not silence the gateway. */
+    private byte[] body(Vitals all, boolean isStopping, int refusals) {
+        Vitals brief = all.withRefusals(all.refusals().stream().limit(refusals).toList());
+        byte[] body = new Vitals.Gateway("", port, isStopping, 0, brief).toJson();
+        return body.length <= Vitals.Gateway.MAX_BYTES || refusals == 0
+                ? body
+                : body(all, isStopping, refusals / 2);
     }
 
     private CompletableFuture<Void> send(String broker, byte[] body) {

@@ -173,7 +173,8 @@ class OutcomesTest {
 
             Files.write(files.key(), Files.readAllBytes(authority.issue("other").key()));
             assertSays(
-                    warning("restart-would-fail", "broker.key"),
+                    patient.found(Kind.RESTART_WOULD_FAIL),
+                    "broker.key",
                     "is not the key of the certificate");
 
             authority.issue("broker", Instant.now().plus(Duration.ofDays(25)), "127.0.0.1");

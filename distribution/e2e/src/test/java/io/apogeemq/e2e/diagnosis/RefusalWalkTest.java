@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Walks the reasons for a refusal, and finds each in the doctor. {@code RefusalCountsTest} shows the times that a doctor with patience takes. */
+/** Walks the reasons for a refusal, and finds each in the doctor. {@code VitalsTest} shows the times that a doctor with patience takes. */
 class RefusalWalkTest {
     @TempDir Path directory;
     private BrokerGroup servers;

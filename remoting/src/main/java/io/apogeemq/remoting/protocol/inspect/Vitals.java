@@ -42,6 +42,7 @@ public record Vitals(
     public record Gateway(String host, int port, boolean stopped, long silentMillis, Vitals vitals)
             implements BoundBody {
         public static final Duration INTERVAL = Duration.ofSeconds(10);
+        public static final int MAX_BYTES = 32 * 1024;
 
         public String address() {
             return host + ':' + port;

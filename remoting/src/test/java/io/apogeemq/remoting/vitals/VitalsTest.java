@@ -4,18 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.budget.MemoryBudget;
+import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.remoting.protocol.inspect.Refused;
 import io.apogeemq.remoting.protocol.inspect.Refused.Stake;
 import io.apogeemq.remoting.protocol.inspect.Refused.Subject;
 import io.apogeemq.remoting.protocol.inspect.Vitals;
+import io.apogeemq.remoting.tls.TlsSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class RefusalCountsTest {
+class VitalsTest {
     private final ManualClock clock = new ManualClock();
     private final RefusalCounts counts = new RefusalCounts(clock);
 
@@ -56,6 +60,32 @@ class RefusalCountsTest {
         assertEquals(1 + RefusalCounts.MAX_ROWS, all.size());
         assertEquals(10_001, all.stream().mapToLong(Refused::count).sum());
         assertTrue(all.stream().allMatch(it -> it.toJson().length < 6 * RefusalCounts.MAX_CHARS));
+    }
+
+    @Test
+    void aPoolIsReportedWhileItsTasksKeepThrowing() {
+        var process = new ProcessWatch(clock, new MemoryBudget(1, 1), TlsSettings.DEFAULT);
+        List<Integer> reported = new ArrayList<>();
+        for (int second = 0; second <= 60; second += 5) {
+            if (second <= 35) {
+                try (var pool =
+                        new BoundedExecutor(
+                                "pool", 1, 1, e -> process.tasks().failedOnce("pool", e))) {
+                    pool.execute(
+                            () -> {
+                                throw new IllegalStateException("broken");
+                            });
+                }
+            }
+            if (process.vitals(true, true, "", Optional.empty())
+                    .failingTasks()
+                    .containsKey("pool")) {
+                reported.add(second);
+            }
+            clock.advance(Duration.ofSeconds(5));
+        }
+
+        assertEquals(List.of(30, 35, 40), reported);
     }
 
     @Test
