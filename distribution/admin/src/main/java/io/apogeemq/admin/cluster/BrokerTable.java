@@ -2,11 +2,9 @@ package io.apogeemq.admin.cluster;
 
 import io.apogeemq.admin.output.BrokerRow;
 import io.apogeemq.admin.output.TextTable;
-import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -35,70 +33,45 @@ record BrokerTable(List<BrokerRow> rows, boolean showsDays, long nowMillis) impl
     }
 
     private void printLoad(PrintStream out) {
-        TextTable table =
-                new TextTable()
-                        .column("#Cluster Name", 22)
-                        .column("#Broker Name", 22)
-                        .column("#BID", 4)
-                        .column("#Addr", 22)
-                        .column("#Version", 16)
-                        .column("#InTPS(LOAD)", 16)
-                        .column("#OutTPS(LOAD)", 30)
-                        .column("#Timer(Progress)", 22)
-                        .column("#PCWait(ms)", 11)
-                        .column("#Hour", 12)
-                        .column("#SPACE", 8)
-                        .column("#ACTIVATED", 10);
-        boolean isReplicated =
-                rows.stream()
-                        .anyMatch(
-                                row ->
-                                        row.text("apogee.haRole").equals("slave")
-                                                || row.number("apogee.haEpoch") > 0);
-        List<String> more = isReplicated ? REPLICATION : List.of();
-        more.forEach(name -> table.column('#' + name, 7));
-        for (BrokerRow row : rows) {
-            BrokerNode broker = row.broker();
-            List<Object> cells =
-                    new ArrayList<>(
-                            List.of(
-                                    broker.cluster(),
-                                    broker.brokerName(),
-                                    broker.brokerId(),
-                                    broker.address(),
-                                    row.hasAnswered() ? row.text("brokerVersionDesc") : "-",
-                                    inLoad(row),
-                                    outLoad(row),
-                                    timer(row),
-                                    row.number("pageCacheLockTimeMills"),
-                                    text("%.2f", hours(row)),
-                                    text("%.4f", row.decimal("commitLogDiskRatio")),
-                                    isActive(row)));
-            more.forEach(name -> cells.add(row.status().getOrDefault("apogee.ha" + name, "-")));
-            table.row(cells.toArray());
+        var table =
+                TextTable.of(rows)
+                        .column("#Cluster Name", 22, it -> it.broker().cluster())
+                        .column("#Broker Name", 22, it -> it.broker().brokerName())
+                        .column("#BID", 4, it -> it.broker().brokerId())
+                        .column("#Addr", 22, it -> it.broker().address())
+                        .column(
+                                "#Version",
+                                16,
+                                it -> it.hasAnswered() ? it.text("brokerVersionDesc") : "-")
+                        .column("#InTPS(LOAD)", 16, BrokerTable::inLoad)
+                        .column("#OutTPS(LOAD)", 30, BrokerTable::outLoad)
+                        .column("#Timer(Progress)", 22, BrokerTable::timer)
+                        .column("#PCWait(ms)", 11, it -> it.number("pageCacheLockTimeMills"))
+                        .column("#Hour", 12, it -> text("%.2f", hours(it)))
+                        .column("#SPACE", 8, it -> text("%.4f", it.decimal("commitLogDiskRatio")))
+                        .column("#ACTIVATED", 10, BrokerTable::isActive);
+        if (rows.stream().anyMatch(BrokerTable::isReplicated)) {
+            for (String name : REPLICATION) {
+                table.column(
+                        '#' + name, 7, it -> it.status().getOrDefault("apogee.ha" + name, "-"));
+            }
         }
         table.print(out);
     }
 
+    private static boolean isReplicated(BrokerRow row) {
+        return row.text("apogee.haRole").equals("slave") || row.number("apogee.haEpoch") > 0;
+    }
+
     private void printDays(PrintStream out) {
-        TextTable table =
-                new TextTable()
-                        .column("#Cluster Name", 16)
-                        .column("#Broker Name", 32)
-                        .column("#InTotalYest", 14)
-                        .column("#OutTotalYest", 14)
-                        .column("#InTotalToday", 14)
-                        .column("#OutTotalToday", 14);
-        for (BrokerRow row : rows) {
-            table.row(
-                    row.broker().cluster(),
-                    row.broker().brokerName(),
-                    yesterday(row, "Put"),
-                    yesterday(row, "Get"),
-                    today(row, "Put"),
-                    today(row, "Get"));
-        }
-        table.print(out);
+        TextTable.of(rows)
+                .column("#Cluster Name", 16, it -> it.broker().cluster())
+                .column("#Broker Name", 32, it -> it.broker().brokerName())
+                .column("#InTotalYest", 14, it -> yesterday(it, "Put"))
+                .column("#OutTotalYest", 14, it -> yesterday(it, "Get"))
+                .column("#InTotalToday", 14, it -> today(it, "Put"))
+                .column("#OutTotalToday", 14, it -> today(it, "Get"))
+                .print(out);
     }
 
     @Override

@@ -54,25 +54,21 @@ public final class HaStatusCommand {
         out.println("#MasterCommitLogMaxOffset\t" + status.logEnd());
         out.println("#SlaveNum\t" + status.replicas().size());
         out.println("#InSyncSlaveNum\t" + status.inSyncReplicas());
-        TextTable table =
-                new TextTable()
-                        .column("#SlaveAddr", 32)
-                        .column("#SlaveAckOffset", 16)
-                        .column("#Diff", 16)
-                        .column("#Status", 14)
-                        .column("#Lag(s)", 8);
-        for (HaStatus.Replica replica : status.replicas()) {
-            table.row(
-                    replica.address(),
-                    replica.logEnd(),
-                    replica.bytesBehind(),
-                    replica.isInSync() ? "OK" : "Fall Behind",
-                    // RocketMQ's brokers, which have no state, don't tell it.
-                    status.state().isEmpty()
-                            ? "-"
-                            : String.format(Locale.ROOT, "%.3f", replica.millisBehind() / 1000.0));
-        }
-        table.print(out);
+        TextTable.of(status.replicas())
+                .column("#SlaveAddr", 32, HaStatus.Replica::address)
+                .column("#SlaveAckOffset", 16, HaStatus.Replica::logEnd)
+                .column("#Diff", 16, HaStatus.Replica::bytesBehind)
+                .column("#Status", 14, it -> it.isInSync() ? "OK" : "Fall Behind")
+                // RocketMQ's brokers, which have no state, don't tell it.
+                .column(
+                        "#Lag(s)",
+                        8,
+                        it ->
+                                status.state().isEmpty()
+                                        ? "-"
+                                        : String.format(
+                                                Locale.ROOT, "%.3f", it.millisBehind() / 1000.0))
+                .print(out);
     }
 
     private static void printSlave(PrintStream out, String address, HaStatus status) {

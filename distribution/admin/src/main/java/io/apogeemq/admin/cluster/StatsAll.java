@@ -10,6 +10,7 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.admin.BrokerStatsData;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -50,21 +51,25 @@ public final class StatsAll {
         if (call.arguments().has("activeTopic")) {
             rows.removeIf(row -> row.inDay == 0 && row.outDay == 0);
         }
-        call.answerMembers(
-                json -> json.objects("topics", rows),
-                out -> {
-                    TextTable table =
-                            new TextTable()
-                                    .column("#Topic", 64)
-                                    .column("#Consumer Group", 64)
-                                    .column("#Accumulation", 13)
-                                    .column("#InTPS", 10)
-                                    .column("#OutTPS", 10)
-                                    .column("#InMsg24Hour", 14)
-                                    .column("#OutMsg24Hour", 14);
-                    rows.forEach(row -> row.addTo(table));
-                    table.print(out);
-                });
+        call.answerMembers(json -> json.objects("topics", rows), out -> print(out, rows));
+    }
+
+    private static void print(PrintStream out, List<Row> rows) {
+        TextTable.of(rows)
+                .column("#Topic", 64, Row::topic)
+                .column("#Consumer Group", 64, Row::group)
+                .column("#Accumulation", 13, Row::behind)
+                .column("#InTPS", 10, it -> String.format(Locale.ROOT, "%.2f", it.inTps))
+                .column(
+                        "#OutTPS",
+                        10,
+                        it ->
+                                it.group.isEmpty()
+                                        ? ""
+                                        : String.format(Locale.ROOT, "%.2f", it.outTps))
+                .column("#InMsg24Hour", 14, Row::inDay)
+                .column("#OutMsg24Hour", 14, it -> it.group.isEmpty() ? "NO_CONSUMER" : it.outDay)
+                .print(out);
     }
 
     /** One row per group of the topic, or a single row without a group. */
@@ -107,17 +112,5 @@ public final class StatsAll {
             double outTps,
             @Wire.Name("inMessages24Hours") long inDay,
             @Wire.Name("outMessages24Hours") long outDay)
-            implements BoundBody {
-
-        void addTo(TextTable table) {
-            table.row(
-                    topic,
-                    group,
-                    behind,
-                    String.format(Locale.ROOT, "%.2f", inTps),
-                    group.isEmpty() ? "" : String.format(Locale.ROOT, "%.2f", outTps),
-                    inDay,
-                    group.isEmpty() ? "NO_CONSUMER" : outDay);
-        }
-    }
+            implements BoundBody {}
 }

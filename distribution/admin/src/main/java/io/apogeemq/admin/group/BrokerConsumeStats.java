@@ -11,6 +11,7 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.QueueProgress;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,22 +51,28 @@ public final class BrokerConsumeStats {
         rows.removeIf(row -> row.progress.behind() < level);
         call.answerMembers(
                 json -> json.member("diffTotal", stats.totalDiff()).objects("queues", rows),
-                out -> {
-                    TextTable table =
-                            new TextTable()
-                                    .column("#Topic", 64)
-                                    .column("#Group", 64)
-                                    .column("#Broker Name", 32)
-                                    .column("#QID", 4)
-                                    .column("#Broker Offset", 20)
-                                    .column("#Consumer Offset", 20)
-                                    .column("#Diff", 20)
-                                    .column("#LastTime", 20);
-                    rows.forEach(row -> row.addTo(table));
-                    table.print(out);
-                    out.println();
-                    out.println("Diff Total: " + stats.totalDiff());
-                });
+                out -> print(out, rows, stats.totalDiff()));
+    }
+
+    private static void print(PrintStream out, List<Row> rows, long totalDiff) {
+        TextTable.of(rows)
+                .column("#Topic", 64, it -> it.queue.topic())
+                .column("#Group", 64, Row::group)
+                .column("#Broker Name", 32, it -> it.queue.brokerName())
+                .column("#QID", 4, it -> it.queue.queueId())
+                .column("#Broker Offset", 20, it -> it.progress.brokerOffset())
+                .column("#Consumer Offset", 20, it -> it.progress.consumerOffset())
+                .column("#Diff", 20, it -> it.progress.behind())
+                .column(
+                        "#LastTime",
+                        20,
+                        it ->
+                                it.progress.lastTimestamp() > 0
+                                        ? TimeText.seconds(it.progress.lastTimestamp())
+                                        : "N/A")
+                .print(out);
+        out.println();
+        out.println("Diff Total: " + totalDiff);
     }
 
     private static void add(List<Row> rows, String group, ConsumeStats topic) {
@@ -74,20 +81,6 @@ public final class BrokerConsumeStats {
 
     private record Row(String group, MessageQueue queue, QueueProgress progress)
             implements JsonBody {
-
-        void addTo(TextTable table) {
-            table.row(
-                    queue.topic(),
-                    group,
-                    queue.brokerName(),
-                    queue.queueId(),
-                    progress.brokerOffset(),
-                    progress.consumerOffset(),
-                    progress.behind(),
-                    progress.lastTimestamp() > 0
-                            ? TimeText.seconds(progress.lastTimestamp())
-                            : "N/A");
-        }
 
         @Override
         public void write(JsonOut out) {

@@ -48,27 +48,18 @@ public final class ConsumerConnections {
     }
 
     private static void print(PrintStream out, ConsumerConnection members) {
-        TextTable clients =
-                new TextTable()
-                        .column("#ClientId", 36)
-                        .column("#ClientAddr", 22)
-                        .column("#Language", 10)
-                        .column("#Version", 8);
-        for (ClientConnection client : members.connectionSet()) {
-            clients.row(
-                    client.clientId(),
-                    client.clientAddr(),
-                    client.language(),
-                    ReleaseName.of(client.version()));
-        }
-        clients.print(out);
+        TextTable.of(members.connectionSet())
+                .column("#ClientId", 36, ClientConnection::clientId)
+                .column("#ClientAddr", 22, ClientConnection::clientAddr)
+                .column("#Language", 10, ClientConnection::language)
+                .column("#Version", 8, it -> ReleaseName.of(it.version()))
+                .print(out);
         out.println();
         out.println("Below is subscription:");
-        TextTable subscriptions = new TextTable().column("#Topic", 20).column("#SubExpression", 20);
-        for (SubscriptionData data : new TreeMap<>(members.subscriptionTable()).values()) {
-            subscriptions.row(data.topic(), data.subString());
-        }
-        subscriptions.print(out);
+        TextTable.of(new TreeMap<>(members.subscriptionTable()).values())
+                .column("#Topic", 20, SubscriptionData::topic)
+                .column("#SubExpression", 20, SubscriptionData::subString)
+                .print(out);
         out.println();
         out.println("ConsumeType: " + members.consumeType());
         out.println("MessageModel: " + members.messageModel());

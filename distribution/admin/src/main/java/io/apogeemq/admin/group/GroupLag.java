@@ -85,22 +85,13 @@ record GroupLag(
         if (levels.isEmpty()) {
             return;
         }
-        TextTable table =
-                new TextTable()
-                        .column("#Topic", 32)
-                        .column("#Priority", 10)
-                        .column("#Ready", 20)
-                        .column("#Inflight", 20)
-                        .column("#Oldest", 7);
-        for (LevelLag level : levels) {
-            table.row(
-                    level.topic(),
-                    level.priority(),
-                    level.ready(),
-                    level.inFlight(),
-                    LagText.time(level.oldestAgeMillis()));
-        }
-        table.print(out);
+        TextTable.of(levels)
+                .column("#Topic", 32, LevelLag::topic)
+                .column("#Priority", 10, LevelLag::priority)
+                .column("#Ready", 20, LevelLag::ready)
+                .column("#Inflight", 20, LevelLag::inFlight)
+                .column("#Oldest", 7, it -> LagText.time(it.oldestAgeMillis()))
+                .print(out);
         out.println();
     }
 

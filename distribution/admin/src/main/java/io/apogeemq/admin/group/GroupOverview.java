@@ -9,7 +9,6 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
-import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.LagReport;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.io.PrintStream;
@@ -97,36 +96,19 @@ record GroupOverview(@Wire.Name("groups") List<Row> rows) implements BoundBody {
     }
 
     void print(PrintStream out) {
-        TextTable table =
-                new TextTable()
-                        .column("#Group", 64)
-                        .column("#Count", 6)
-                        .column("#Version", 24)
-                        .column("#Type", 5)
-                        .column("#Model", 14)
-                        .column("#TPS", 5)
-                        .column("#Diff Total", 11)
-                        .column("#Retries", 8)
-                        .column("#Oldest", 7)
-                        .column("#CatchUp", 8)
-                        .column("#Retention", 10)
-                        .column("#State", 6);
-        for (Row row : rows) {
-            Lag total = row.report.total();
-            table.row(
-                    row.group,
-                    row.members,
-                    row.version,
-                    row.type,
-                    row.model,
-                    String.format(Locale.ROOT, "%.0f", row.report.consumeTps()),
-                    row.report.totalByOffsets().behind(),
-                    LagText.count(row.waitingRetries()),
-                    LagText.time(total.oldestAgeMillis()),
-                    LagText.time(total.catchUpMillis()),
-                    LagText.time(total.retentionMillis()),
-                    row.isPaused() ? "PAUSED" : "");
-        }
-        table.print(out);
+        TextTable.of(rows)
+                .column("#Group", 64, Row::group)
+                .column("#Count", 6, Row::members)
+                .column("#Version", 24, Row::version)
+                .column("#Type", 5, Row::type)
+                .column("#Model", 14, Row::model)
+                .column("#TPS", 5, it -> String.format(Locale.ROOT, "%.0f", it.report.consumeTps()))
+                .column("#Diff Total", 11, it -> it.report.totalByOffsets().behind())
+                .column("#Retries", 8, it -> LagText.count(it.waitingRetries()))
+                .column("#Oldest", 7, it -> LagText.time(it.report.total().oldestAgeMillis()))
+                .column("#CatchUp", 8, it -> LagText.time(it.report.total().catchUpMillis()))
+                .column("#Retention", 10, it -> LagText.time(it.report.total().retentionMillis()))
+                .column("#State", 6, it -> it.isPaused() ? "PAUSED" : "")
+                .print(out);
     }
 }

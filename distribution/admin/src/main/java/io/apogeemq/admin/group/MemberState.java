@@ -45,9 +45,9 @@ record MemberState(ClientConnection client, ConsumerRunningInfo info) implements
                         (topic, expression) ->
                                 out.printf("Topic: %-40s SubExpression: %s%n", topic, expression));
         section(out, "#Consumer Offset#");
-        queues().print(out);
+        printQueues(out);
         section(out, "#Consumer RT&TPS#");
-        rates().print(out);
+        printRates(out);
         if (!info.jstack().isEmpty()) {
             section(out, "#Consumer jstack#");
             info.jstack().lines().forEach(out::println);
@@ -59,56 +59,30 @@ record MemberState(ClientConnection client, ConsumerRunningInfo info) implements
         out.println(title);
     }
 
-    private TextTable queues() {
-        TextTable table =
-                new TextTable()
-                        .column("#Topic", 32)
-                        .column("#Broker Name", 32)
-                        .column("#QID", 4)
-                        .column("#Consumer Offset", 20)
-                        .column("#Cached", 8)
-                        .column("#Locked", 8)
-                        .column("#Dropped", 8)
-                        .column("#Last Pull", 19)
-                        .column("#Last Consume", 19);
-        info.mqTable()
-                .forEach(
-                        (queue, state) ->
-                                table.row(
-                                        queue.topic(),
-                                        queue.brokerName(),
-                                        queue.queueId(),
-                                        state.commitOffset(),
-                                        state.cachedMsgCount(),
-                                        state.locked(),
-                                        state.dropped(),
-                                        time(state.lastPullTimestamp()),
-                                        time(state.lastConsumeTimestamp())));
-        return table;
+    private void printQueues(PrintStream out) {
+        TextTable.of(info.mqTable().entrySet())
+                .column("#Topic", 32, it -> it.getKey().topic())
+                .column("#Broker Name", 32, it -> it.getKey().brokerName())
+                .column("#QID", 4, it -> it.getKey().queueId())
+                .column("#Consumer Offset", 20, it -> it.getValue().commitOffset())
+                .column("#Cached", 8, it -> it.getValue().cachedMsgCount())
+                .column("#Locked", 8, it -> it.getValue().locked())
+                .column("#Dropped", 8, it -> it.getValue().dropped())
+                .column("#Last Pull", 19, it -> time(it.getValue().lastPullTimestamp()))
+                .column("#Last Consume", 19, it -> time(it.getValue().lastConsumeTimestamp()))
+                .print(out);
     }
 
-    private TextTable rates() {
-        TextTable table =
-                new TextTable()
-                        .column("#Topic", 32)
-                        .column("#Pull RT", 14)
-                        .column("#Pull TPS", 14)
-                        .column("#Consume RT", 14)
-                        .column("#ConsumeOK TPS", 14)
-                        .column("#ConsumeFailed TPS", 18)
-                        .column("#ConsumeFailedMsgsInHour", 25);
-        new TreeMap<>(info.statusTable())
-                .forEach(
-                        (topic, it) ->
-                                table.row(
-                                        topic,
-                                        decimal(it.pullMillis()),
-                                        decimal(it.pullTps()),
-                                        decimal(it.consumeMillis()),
-                                        decimal(it.consumeOkTps()),
-                                        decimal(it.consumeFailedTps()),
-                                        it.consumeFailedMsgs()));
-        return table;
+    private void printRates(PrintStream out) {
+        TextTable.of(new TreeMap<>(info.statusTable()).entrySet())
+                .column("#Topic", 32, Map.Entry::getKey)
+                .column("#Pull RT", 14, it -> decimal(it.getValue().pullMillis()))
+                .column("#Pull TPS", 14, it -> decimal(it.getValue().pullTps()))
+                .column("#Consume RT", 14, it -> decimal(it.getValue().consumeMillis()))
+                .column("#ConsumeOK TPS", 14, it -> decimal(it.getValue().consumeOkTps()))
+                .column("#ConsumeFailed TPS", 18, it -> decimal(it.getValue().consumeFailedTps()))
+                .column("#ConsumeFailedMsgsInHour", 25, it -> it.getValue().consumeFailedMsgs())
+                .print(out);
     }
 
     private static String time(long millis) {

@@ -40,30 +40,18 @@ record MoveReport(String topic, boolean isDryRun, List<OffsetMove> moves) implem
 
     /** Only the columns of RocketMQ's tool. */
     void printOffsets(PrintStream out) {
-        TextTable table = offsetColumns();
-        moves.forEach(
-                move ->
-                        table.row(
-                                move.queue().brokerName(), move.queue().queueId(), move.offset()));
-        table.print(out);
+        offsetColumns().print(out);
     }
 
     void print(PrintStream out) {
         if (moves.isEmpty()) {
             return;
         }
-        TextTable table =
-                offsetColumns().column("#from", 12).column("#skipped", 12).column("#repeated", 12);
-        for (OffsetMove move : moves) {
-            table.row(
-                    move.queue().brokerName(),
-                    move.queue().queueId(),
-                    move.offset(),
-                    LagText.count(move.from()),
-                    LagText.count(move.skipped()),
-                    LagText.count(move.repeated()));
-        }
-        table.print(out);
+        offsetColumns()
+                .column("#from", 12, it -> LagText.count(it.from()))
+                .column("#skipped", 12, it -> LagText.count(it.skipped()))
+                .column("#repeated", 12, it -> LagText.count(it.repeated()))
+                .print(out);
         out.println();
         out.println("Skipped: " + LagText.count(total(OffsetMove::skipped)));
         out.println("Repeated: " + LagText.count(total(OffsetMove::repeated)));
@@ -72,11 +60,11 @@ record MoveReport(String topic, boolean isDryRun, List<OffsetMove> moves) implem
         }
     }
 
-    private static TextTable offsetColumns() {
-        return new TextTable()
-                .column("#brokerName", APACHE_COLUMN)
-                .column("#queueId", APACHE_COLUMN)
-                .column("#offset", APACHE_COLUMN);
+    private TextTable.Of<OffsetMove> offsetColumns() {
+        return TextTable.of(moves)
+                .column("#brokerName", APACHE_COLUMN, it -> it.queue().brokerName())
+                .column("#queueId", APACHE_COLUMN, it -> it.queue().queueId())
+                .column("#offset", APACHE_COLUMN, OffsetMove::offset);
     }
 
     private OptionalLong total(Function<OffsetMove, OptionalLong> count) {

@@ -10,13 +10,13 @@ import io.apogeemq.admin.output.message.ReadMessage;
 import io.apogeemq.client.admin.DeadLetterCount;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.error.BrokerRefusedException;
-import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.LetterQueue;
 import io.apogeemq.remoting.protocol.redrive.LetterState;
+import java.io.PrintStream;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -109,26 +109,21 @@ public final class ListDeadLetters {
                 json ->
                         json.objects(
                                 "groups", groups.stream().map(it -> jsonOf(it, open)).toList()),
-                out -> {
-                    TextTable table =
-                            new TextTable()
-                                    .column("#Consumer Group", 32)
-                                    .column("#Dead Letters", 13)
-                                    .column("#Oldest", 19)
-                                    .column("#Newest", 19)
-                                    .column("#Open", 5);
-                    for (DeadLetterCount group : groups) {
-                        table.row(
-                                group.group(),
-                                group.messages(),
-                                TimeText.seconds(group.oldestMillis()),
-                                TimeText.seconds(group.newestMillis()),
-                                open.containsKey(group.group())
-                                        ? open.get(group.group())
-                                        : UNKNOWN);
-                    }
-                    table.print(out);
-                });
+                out -> printGroups(out, groups, open));
+    }
+
+    private static void printGroups(
+            PrintStream out, List<DeadLetterCount> groups, Map<String, Long> open) {
+        TextTable.of(groups)
+                .column("#Consumer Group", 32, DeadLetterCount::group)
+                .column("#Dead Letters", 13, DeadLetterCount::messages)
+                .column("#Oldest", 19, it -> TimeText.seconds(it.oldestMillis()))
+                .column("#Newest", 19, it -> TimeText.seconds(it.newestMillis()))
+                .column(
+                        "#Open",
+                        5,
+                        it -> open.containsKey(it.group()) ? open.get(it.group()) : UNKNOWN)
+                .print(out);
     }
 
     private static JsonBody jsonOf(DeadLetterCount group, Map<String, Long> open) {
@@ -179,29 +174,7 @@ public final class ListDeadLetters {
                                                                         it.message()))
                                                 .toList())
                                 .texts("states", wordsById(shown, stateOf)),
-                out -> {
-                    TextTable table =
-                            new TextTable()
-                                    .column("#Message ID", 32)
-                                    .column("#Dead Since", 19)
-                                    .column("#Origin Topic", 20)
-                                    .column("#Attempts", 9)
-                                    .column("#Broker Name", 12)
-                                    .column("#Keys", 20)
-                                    .column("#State", 6);
-                    for (LocatedMessage located : shown) {
-                        MessageExt message = located.message();
-                        table.row(
-                                message.msgId(),
-                                TimeText.seconds(message.storeTimestamp()),
-                                DeadLetterFilter.originTopic(message.properties()),
-                                message.reconsumeTimes(),
-                                located.brokerName(),
-                                message.property(PropertyKeys.KEYS).orElse(""),
-                                stateOf.apply(located).map(LetterState::word).orElse(UNKNOWN));
-                    }
-                    table.print(out);
-                });
+                out -> printMessages(out, shown, stateOf));
         if (found.size() > most) {
             call.warn("there are more: raise --maxNum, or search by time, key or topic");
         }
@@ -209,6 +182,24 @@ public final class ListDeadLetters {
             call.warn(
                     "a broker does not tell the states of its dead letters, so all of them count as open");
         }
+    }
+
+    private static void printMessages(
+            PrintStream out,
+            List<LocatedMessage> shown,
+            Function<LocatedMessage, Optional<LetterState>> stateOf) {
+        TextTable.of(shown)
+                .column("#Message ID", 32, it -> it.message().msgId())
+                .column("#Dead Since", 19, it -> TimeText.seconds(it.message().storeTimestamp()))
+                .column(
+                        "#Origin Topic",
+                        20,
+                        it -> DeadLetterFilter.originTopic(it.message().properties()))
+                .column("#Attempts", 9, it -> it.message().reconsumeTimes())
+                .column("#Broker Name", 12, LocatedMessage::brokerName)
+                .column("#Keys", 20, it -> it.message().property(PropertyKeys.KEYS).orElse(""))
+                .column("#State", 6, it -> stateOf.apply(it).map(LetterState::word).orElse(UNKNOWN))
+                .print(out);
     }
 
     private static Map<String, String> wordsById(

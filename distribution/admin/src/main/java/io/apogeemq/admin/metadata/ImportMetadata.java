@@ -103,16 +103,13 @@ public final class ImportMetadata {
 
     private static void print(PrintStream out, List<ImportPlan.Change> changes) {
         if (!changes.isEmpty()) {
-            TextTable table =
-                    new TextTable()
-                            .column("#Broker", 22)
-                            .column("#Action", 8)
-                            .column("#Kind", 6)
-                            .column("#Name", 32)
-                            .column("#Details", 8);
-            changes.forEach(
-                    it -> table.row(it.broker(), it.action(), it.kind(), it.name(), it.details()));
-            table.print(out);
+            TextTable.of(changes)
+                    .column("#Broker", 22, ImportPlan.Change::broker)
+                    .column("#Action", 8, ImportPlan.Change::action)
+                    .column("#Kind", 6, ImportPlan.Change::kind)
+                    .column("#Name", 32, ImportPlan.Change::name)
+                    .column("#Details", 8, ImportPlan.Change::details)
+                    .print(out);
         }
     }
 }

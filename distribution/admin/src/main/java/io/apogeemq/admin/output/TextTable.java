@@ -4,6 +4,7 @@ import io.apogeemq.logging.ControlCharacters;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * A text table with column heads. Columns are at least two blanks apart, grow with their widest
@@ -20,6 +21,36 @@ public final class TextTable {
     private final List<String> heads = new ArrayList<>();
     private final List<List<String>> rows = new ArrayList<>();
 
+    /** Begins a table with a row for each value, whose columns say how they get their cells. */
+    public static <T> Of<T> of(Iterable<T> values) {
+        return new Of<>(values);
+    }
+
+    /** A table whose rows are all alike. */
+    public static final class Of<T> {
+        private final TextTable table = new TextTable();
+        private final List<T> values = new ArrayList<>();
+
+        private Of(Iterable<T> given) {
+            for (T value : given) {
+                values.add(value);
+                table.rows.add(new ArrayList<>());
+            }
+        }
+
+        public Of<T> column(String head, int leastWidth, Function<T, ?> cell) {
+            table.column(head, leastWidth);
+            for (int i = 0; i < values.size(); i++) {
+                table.addCell(table.rows.get(i), cell.apply(values.get(i)));
+            }
+            return this;
+        }
+
+        public void print(PrintStream out) {
+            table.print(out);
+        }
+    }
+
     /** Adds a column. */
     public TextTable column(String head, int leastWidth) {
         heads.add(head);
@@ -34,13 +65,18 @@ public final class TextTable {
                     cells.length + " cells for " + heads.size() + " columns");
         }
         List<String> row = new ArrayList<>(cells.length);
-        for (int i = 0; i < cells.length; i++) {
-            String cell = ControlCharacters.escape(String.valueOf(cells[i])); // for its width
-            row.add(cell);
-            widths.set(i, Math.max(widths.get(i), cell.length()));
+        for (Object cell : cells) {
+            addCell(row, cell);
         }
         rows.add(row);
         return this;
+    }
+
+    private void addCell(List<String> row, Object value) {
+        String cell = ControlCharacters.escape(String.valueOf(value)); // for its width
+        int column = row.size();
+        widths.set(column, Math.max(widths.get(column), cell.length()));
+        row.add(cell);
     }
 
     public void print(PrintStream out) {

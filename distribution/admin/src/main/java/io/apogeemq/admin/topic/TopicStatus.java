@@ -40,25 +40,19 @@ public final class TopicStatus {
     }
 
     private static void print(PrintStream out, TopicStatsTable stats) {
-        TextTable table =
-                new TextTable()
-                        .column("#Broker Name", 32)
-                        .column("#QID", 4)
-                        .column("#Min Offset", 20)
-                        .column("#Max Offset", 20)
-                        .column("#Last Updated", 23);
-        for (Map.Entry<MessageQueue, TopicOffset> row : stats.offsetTable().entrySet()) {
-            TopicOffset offsets = row.getValue();
-            table.row(
-                    row.getKey().brokerName(),
-                    row.getKey().queueId(),
-                    offsets.minOffset(),
-                    offsets.maxOffset(),
-                    offsets.lastUpdateTimestamp() > 0
-                            ? TimeText.millis(offsets.lastUpdateTimestamp())
-                            : "");
-        }
-        table.print(out);
+        TextTable.of(stats.offsetTable().entrySet())
+                .column("#Broker Name", 32, it -> it.getKey().brokerName())
+                .column("#QID", 4, it -> it.getKey().queueId())
+                .column("#Min Offset", 20, it -> it.getValue().minOffset())
+                .column("#Max Offset", 20, it -> it.getValue().maxOffset())
+                .column(
+                        "#Last Updated",
+                        23,
+                        it ->
+                                it.getValue().lastUpdateTimestamp() > 0
+                                        ? TimeText.millis(it.getValue().lastUpdateTimestamp())
+                                        : "")
+                .print(out);
         out.println();
         out.println("Topic Put TPS: " + stats.topicPutTps());
     }
