@@ -8,4 +8,7 @@ public interface CommandHeader {
 
     /** Writes all fields that are present. Names must be unique. */
     void write(HeaderWriter out);
+
+    /** Throws if a value is null. A new command calls it, since {@link #write} runs later, on an io thread. */
+    default void requireValues() {}
 }

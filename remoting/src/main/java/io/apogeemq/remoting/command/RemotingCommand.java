@@ -97,6 +97,9 @@ public final class RemotingCommand {
 
     private static RemotingCommand outgoing(
             int code, int flag, String remark, CommandHeader header, ByteBuf body) {
+        if (header != null) {
+            header.requireValues();
+        }
         return new RemotingCommand(
                 code,
                 flag,

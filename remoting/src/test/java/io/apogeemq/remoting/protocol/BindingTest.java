@@ -7,6 +7,7 @@ import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.command.SerializeType;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
@@ -94,5 +95,18 @@ class BindingTest {
 
     private static HeaderFields received(CommandHeader header) {
         return Frames.overTheWire(header, SerializeType.JSON).fields();
+    }
+
+    @Test
+    void nullIsRefusedInTheCallersThreadByTheNameOfItsField() {
+        var header = new Header(null, 0, true, Optional.empty());
+        var body = new Job(null, new Span(0, 9), List.of(), Optional.empty());
+
+        var ofHeader =
+                assertThrows(NullPointerException.class, () -> RemotingCommand.request(1, header));
+        var ofBody = assertThrows(NullPointerException.class, body::toJson);
+
+        assertEquals("topic", ofHeader.getMessage());
+        assertEquals("who", ofBody.getMessage());
     }
 }

@@ -27,4 +27,8 @@ public record ArchiveChangeHeader(String action, @Wire.Default String folder)
     public static ArchiveChangeHeader read(HeaderFields in) {
         return in.as(ArchiveChangeHeader.class);
     }
+
+    /** Applications may give null for no folder. */
+    @Override
+    public void requireValues() {}
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of CONSUME_MESSAGE_DIRECTLY (309).
@@ -17,13 +16,4 @@ public record ConsumeMessageDirectlyRequestHeader(
         @Wire.Sparse String topic,
         @Wire.Default int topicSysFlag,
         @Wire.Default int groupSysFlag)
-        implements BoundHeader {
-
-    public ConsumeMessageDirectlyRequestHeader {
-        Objects.requireNonNull(consumerGroup, "consumerGroup");
-        Objects.requireNonNull(clientId, "clientId");
-        Objects.requireNonNull(msgId, "msgId");
-        Objects.requireNonNull(brokerName, "brokerName");
-        Objects.requireNonNull(topic, "topic");
-    }
-}
+        implements BoundHeader {}

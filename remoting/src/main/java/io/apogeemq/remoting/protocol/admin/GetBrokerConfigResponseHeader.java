@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of the reply to GET_BROKER_CONFIG (26).
@@ -11,9 +10,4 @@ import java.util.Objects;
  */
 public record GetBrokerConfigResponseHeader(
         @Wire.Sparse String version) // data version as JSON text
-        implements BoundHeader {
-
-    public GetBrokerConfigResponseHeader {
-        Objects.requireNonNull(version, "version");
-    }
-}
+        implements BoundHeader {}

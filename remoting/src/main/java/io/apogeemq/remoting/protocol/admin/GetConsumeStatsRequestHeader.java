@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of GET_CONSUME_STATS (208).
@@ -13,11 +12,4 @@ public record GetConsumeStatsRequestHeader(
         String consumerGroup,
         @Wire.Sparse String topic,
         @Wire.Sparse String topicList) // joined with ';', 5.4 only
-        implements BoundHeader {
-
-    public GetConsumeStatsRequestHeader {
-        Objects.requireNonNull(consumerGroup, "consumerGroup");
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(topicList, "topicList");
-    }
-}
+        implements BoundHeader {}

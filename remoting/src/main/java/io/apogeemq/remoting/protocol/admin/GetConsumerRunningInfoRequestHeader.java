@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of GET_CONSUMER_RUNNING_INFO (307).
@@ -9,10 +8,4 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-admin, "GET_CONSUMER_RUNNING_INFO".
  */
 public record GetConsumerRunningInfoRequestHeader(
-        String consumerGroup, String clientId, boolean jstackEnable) implements BoundHeader {
-
-    public GetConsumerRunningInfoRequestHeader {
-        Objects.requireNonNull(consumerGroup, "consumerGroup");
-        Objects.requireNonNull(clientId, "clientId");
-    }
-}
+        String consumerGroup, String clientId, boolean jstackEnable) implements BoundHeader {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of INVOKE_BROKER_TO_GET_CONSUMER_STATUS (223) and of GET_CONSUMER_STATUS_FROM_CLIENT
@@ -14,11 +13,4 @@ public record GetConsumerStatusRequestHeader(
         String topic,
         String group,
         @Wire.Name("clientAddr") @Wire.Sparse String clientId) // a client id; empty: all members
-        implements BoundHeader {
-
-    public GetConsumerStatusRequestHeader {
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(group, "group");
-        Objects.requireNonNull(clientId, "clientId");
-    }
-}
+        implements BoundHeader {}

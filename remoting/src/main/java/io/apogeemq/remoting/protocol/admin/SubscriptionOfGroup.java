@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.admin;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -15,11 +14,4 @@ public record SubscriptionOfGroup(
         @Wire.Sparse String group,
         @Wire.Sparse String topic,
         Optional<SubscriptionData> subscriptionData)
-        implements BoundBody {
-
-    public SubscriptionOfGroup {
-        Objects.requireNonNull(group, "group");
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(subscriptionData, "subscriptionData");
-    }
-}
+        implements BoundBody {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of VERIFY_STORE (30001), a request that only ApogeeMQ has.
@@ -22,8 +21,4 @@ public record VerifyStoreRequestHeader(
 
     /** Stop the running verification. */
     public static final String STOP = "stop";
-
-    public VerifyStoreRequestHeader {
-        Objects.requireNonNull(action, "action");
-    }
 }

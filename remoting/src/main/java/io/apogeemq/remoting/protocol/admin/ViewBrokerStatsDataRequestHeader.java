@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of VIEW_BROKER_STATS_DATA (315).
@@ -9,10 +8,4 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-admin, "Others".
  */
 public record ViewBrokerStatsDataRequestHeader(String statsName, String statsKey)
-        implements BoundHeader {
-
-    public ViewBrokerStatsDataRequestHeader {
-        Objects.requireNonNull(statsName, "statsName");
-        Objects.requireNonNull(statsKey, "statsKey");
-    }
-}
+        implements BoundHeader {}

@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of CONTROLLER_ALTER_SYNC_STATE_SET (1001). The body is the wanted {@link SyncStateSet}, with
@@ -10,9 +9,4 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-ha-controller, section 4.
  */
 public record AlterSyncStateSetRequestHeader(
-        String brokerName, long masterBrokerId, int masterEpoch) implements BoundHeader {
-
-    public AlterSyncStateSetRequestHeader {
-        Objects.requireNonNull(brokerName, "brokerName");
-    }
-}
+        String brokerName, long masterBrokerId, int masterEpoch) implements BoundHeader {}

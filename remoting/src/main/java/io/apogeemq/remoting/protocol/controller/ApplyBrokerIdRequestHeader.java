@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of CONTROLLER_APPLY_BROKER_ID (1013): a new broker wants this id.
@@ -15,10 +14,4 @@ public record ApplyBrokerIdRequestHeader(
         implements BoundHeader {
     /** Ends the check code of a broker of ours that asks for the id which RocketMQ's broker has left in its store. */
     public static final String INHERITED = ";inherited";
-
-    public ApplyBrokerIdRequestHeader {
-        Objects.requireNonNull(clusterName, "clusterName");
-        Objects.requireNonNull(brokerName, "brokerName");
-        Objects.requireNonNull(registerCheckCode, "registerCheckCode");
-    }
 }

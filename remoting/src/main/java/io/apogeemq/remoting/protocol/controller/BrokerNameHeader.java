@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of GET_BROKER_MEMBER_GROUP (901), of CONTROLLER_GET_NEXT_BROKER_ID (1012) and of the
@@ -9,10 +8,4 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-namesrv, section 8, and requests-ha-controller, section 4.
  */
-public record BrokerNameHeader(String clusterName, String brokerName) implements BoundHeader {
-
-    public BrokerNameHeader {
-        Objects.requireNonNull(clusterName, "clusterName");
-        Objects.requireNonNull(brokerName, "brokerName");
-    }
-}
+public record BrokerNameHeader(String clusterName, String brokerName) implements BoundHeader {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of CLEAN_BROKER_DATA (1011).
@@ -16,11 +15,4 @@ public record CleanBrokerDataRequestHeader(
         String brokerName,
         @Wire.Sparse String brokerControllerIdsToClean,
         boolean isCleanLivingBroker)
-        implements BoundHeader {
-
-    public CleanBrokerDataRequestHeader {
-        Objects.requireNonNull(clusterName, "clusterName");
-        Objects.requireNonNull(brokerName, "brokerName");
-        Objects.requireNonNull(brokerControllerIdsToClean, "brokerControllerIdsToClean");
-    }
-}
+        implements BoundHeader {}

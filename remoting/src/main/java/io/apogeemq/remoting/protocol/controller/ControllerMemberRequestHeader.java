@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of CONTROLLER_ADD_MEMBER (30020) and CONTROLLER_REMOVE_MEMBER (30021). The response has a
@@ -11,9 +10,4 @@ import java.util.Objects;
  * @param address {@code host:port}; empty for a removal
  */
 public record ControllerMemberRequestHeader(String id, @Wire.Default String address)
-        implements BoundHeader {
-    public ControllerMemberRequestHeader {
-        Objects.requireNonNull(id, "id");
-        Objects.requireNonNull(address, "address");
-    }
-}
+        implements BoundHeader {}

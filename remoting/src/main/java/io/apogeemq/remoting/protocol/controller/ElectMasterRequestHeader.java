@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of CONTROLLER_ELECT_MASTER (1002), from a broker without a master or from an operator.
@@ -20,9 +19,4 @@ public record ElectMasterRequestHeader(
 
     /** No broker is named. */
     public static final long NO_BROKER = -1;
-
-    public ElectMasterRequestHeader {
-        Objects.requireNonNull(clusterName, "clusterName");
-        Objects.requireNonNull(brokerName, "brokerName");
-    }
 }

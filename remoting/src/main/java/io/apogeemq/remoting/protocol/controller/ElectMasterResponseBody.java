@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.controller;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Body of the reply to CONTROLLER_ELECT_MASTER (1002).
@@ -14,7 +13,6 @@ public record ElectMasterResponseBody(BrokerMemberGroup brokerMemberGroup, List<
         implements BoundBody {
 
     public ElectMasterResponseBody {
-        Objects.requireNonNull(brokerMemberGroup, "brokerMemberGroup");
         syncStateSet = List.copyOf(syncStateSet);
     }
 }

@@ -1,16 +1,10 @@
 package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of CONTROLLER_GET_REPLICA_INFO (1004).
  *
  * <p>Source: wire spec, requests-ha-controller, section 4.
  */
-public record GetReplicaInfoRequestHeader(String brokerName) implements BoundHeader {
-
-    public GetReplicaInfoRequestHeader {
-        Objects.requireNonNull(brokerName, "brokerName");
-    }
-}
+public record GetReplicaInfoRequestHeader(String brokerName) implements BoundHeader {}

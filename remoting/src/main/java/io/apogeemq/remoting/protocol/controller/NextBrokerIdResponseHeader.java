@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of the reply to CONTROLLER_GET_NEXT_BROKER_ID (1012).
@@ -9,10 +8,4 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-ha-controller, section 4.
  */
 public record NextBrokerIdResponseHeader(String clusterName, String brokerName, long nextBrokerId)
-        implements BoundHeader {
-
-    public NextBrokerIdResponseHeader {
-        Objects.requireNonNull(clusterName, "clusterName");
-        Objects.requireNonNull(brokerName, "brokerName");
-    }
-}
+        implements BoundHeader {}

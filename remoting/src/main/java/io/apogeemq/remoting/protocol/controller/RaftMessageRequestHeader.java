@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of RAFT_MESSAGE (30012), from one controller to another. Request and response have a
@@ -14,9 +13,4 @@ import java.util.Objects;
  */
 public record RaftMessageRequestHeader(
         String call, @Wire.Name("newcomer") boolean isNewcomer, @Wire.Default String origin)
-        implements BoundHeader {
-    public RaftMessageRequestHeader {
-        Objects.requireNonNull(call, "call");
-        Objects.requireNonNull(origin, "origin");
-    }
-}
+        implements BoundHeader {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of CONTROLLER_REGISTER_BROKER (1003): a broker process has started.
@@ -17,11 +16,4 @@ public record RegisterToControllerRequestHeader(
         long brokerId,
         String brokerAddress,
         @Wire.Sparse long generation)
-        implements BoundHeader {
-
-    public RegisterToControllerRequestHeader {
-        Objects.requireNonNull(clusterName, "clusterName");
-        Objects.requireNonNull(brokerName, "brokerName");
-        Objects.requireNonNull(brokerAddress, "brokerAddress");
-    }
-}
+        implements BoundHeader {}

@@ -1,6 +1,5 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
-import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
@@ -32,9 +31,4 @@ public record CopyJobRequestHeader(String action, @Wire.Default String name)
 
     /** To the source of a job whose own broker is gone: keep nothing for it any more. */
     public static final String RELEASE = "release";
-
-    public CopyJobRequestHeader {
-        requireNonNull(action, "action");
-        requireNonNull(name, "name");
-    }
 }

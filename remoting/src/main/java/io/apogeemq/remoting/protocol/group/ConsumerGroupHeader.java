@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.group;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of GET_CONSUMER_LIST_BY_GROUP (38), NOTIFY_CONSUMER_IDS_CHANGED (40),
@@ -9,9 +8,4 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-core and requests-admin, under the names of the requests.
  */
-public record ConsumerGroupHeader(String consumerGroup) implements BoundHeader {
-
-    public ConsumerGroupHeader {
-        Objects.requireNonNull(consumerGroup, "consumerGroup");
-    }
-}
+public record ConsumerGroupHeader(String consumerGroup) implements BoundHeader {}

@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.group;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of DELETE_SUBSCRIPTIONGROUP (207).
@@ -9,9 +8,4 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-admin, "Consumer groups and progress".
  */
 public record DeleteSubscriptionGroupRequestHeader(String groupName, boolean cleanOffset)
-        implements BoundHeader {
-
-    public DeleteSubscriptionGroupRequestHeader {
-        Objects.requireNonNull(groupName, "groupName");
-    }
-}
+        implements BoundHeader {}

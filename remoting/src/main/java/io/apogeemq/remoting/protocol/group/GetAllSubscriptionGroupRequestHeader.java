@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.group;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of GET_ALL_SUBSCRIPTIONGROUP_CONFIG (201); older peers send none of the fields.
@@ -13,9 +12,4 @@ public record GetAllSubscriptionGroupRequestHeader(
         @Wire.Default int groupSeq, // first index
         @Wire.Sparse int maxGroupNum, // 0: all
         @Wire.Sparse String dataVersion) // JSON, version of the caller
-        implements BoundHeader {
-
-    public GetAllSubscriptionGroupRequestHeader {
-        Objects.requireNonNull(dataVersion, "dataVersion");
-    }
-}
+        implements BoundHeader {}

@@ -1,16 +1,10 @@
 package io.apogeemq.remoting.protocol.group;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of GET_PRODUCER_CONNECTION_LIST (204).
  *
  * <p>Source: wire spec, requests-admin, "GET_PRODUCER_CONNECTION_LIST".
  */
-public record GetProducerConnectionListRequestHeader(String producerGroup) implements BoundHeader {
-
-    public GetProducerConnectionListRequestHeader {
-        Objects.requireNonNull(producerGroup, "producerGroup");
-    }
-}
+public record GetProducerConnectionListRequestHeader(String producerGroup) implements BoundHeader {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.group;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import java.util.Objects;
 
 /**
  * Whether a group may read a topic: body of the reply to UPDATE_AND_GET_GROUP_FORBIDDEN (353).
@@ -14,9 +13,4 @@ public record GroupForbidden(
         implements BoundBody {
     /** Bit of {@link SubscriptionGroupTable#forbiddenTable}: the group may not read the topic. */
     public static final int READ = 1 << 2;
-
-    public GroupForbidden {
-        Objects.requireNonNull(group, "group");
-        Objects.requireNonNull(topic, "topic");
-    }
 }

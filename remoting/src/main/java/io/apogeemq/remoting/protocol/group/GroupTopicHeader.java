@@ -1,17 +1,10 @@
 package io.apogeemq.remoting.protocol.group;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of QUERY_CONSUME_TIME_SPAN (303) and QUERY_SUBSCRIPTION_BY_CONSUMER (345).
  *
  * <p>Source: wire spec, requests-admin, "Others".
  */
-public record GroupTopicHeader(String group, String topic) implements BoundHeader {
-
-    public GroupTopicHeader {
-        Objects.requireNonNull(group, "group");
-        Objects.requireNonNull(topic, "topic");
-    }
-}
+public record GroupTopicHeader(String group, String topic) implements BoundHeader {}

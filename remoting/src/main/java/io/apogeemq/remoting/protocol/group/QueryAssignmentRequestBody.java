@@ -4,7 +4,6 @@ import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireEnum;
-import java.util.Objects;
 
 /**
  * Body of QUERY_ASSIGNMENT (400): a client asks for its queues of a topic.
@@ -17,13 +16,4 @@ public record QueryAssignmentRequestBody(
         String clientId,
         @Wire.Default(text = "AVG") String strategyName, // AVG or AVG_BY_CIRCLE
         @Wire.Default @WireEnum.Of(WireEnum.MESSAGE_MODEL) MessageModel messageModel)
-        implements BoundBody {
-
-    public QueryAssignmentRequestBody {
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(consumerGroup, "consumerGroup");
-        Objects.requireNonNull(clientId, "clientId");
-        Objects.requireNonNull(strategyName, "strategyName");
-        Objects.requireNonNull(messageModel, "messageModel");
-    }
-}
+        implements BoundBody {}

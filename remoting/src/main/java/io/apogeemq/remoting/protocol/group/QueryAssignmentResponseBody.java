@@ -5,7 +5,6 @@ import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireEnum;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -27,13 +26,7 @@ public record QueryAssignmentResponseBody(
     public record Assignment(
             MessageQueue messageQueue,
             @Wire.Default(text = PULL) @WireEnum.Of(WireEnum.REQUEST_MODE) String mode)
-            implements BoundBody {
-
-        public Assignment {
-            Objects.requireNonNull(messageQueue, "messageQueue");
-            Objects.requireNonNull(mode, "mode");
-        }
-    }
+            implements BoundBody {}
 
     public QueryAssignmentResponseBody {
         messageQueueAssignments = messageQueueAssignments.map(List::copyOf);

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.group;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of UPDATE_AND_GET_GROUP_FORBIDDEN (353).
@@ -12,11 +11,4 @@ import java.util.Objects;
  * @param readable {@code true} or {@code false}; empty to ask without a change
  */
 public record UpdateGroupForbiddenRequestHeader(
-        String group, String topic, @Wire.Sparse String readable) implements BoundHeader {
-
-    public UpdateGroupForbiddenRequestHeader {
-        Objects.requireNonNull(group, "group");
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(readable, "readable");
-    }
-}
+        String group, String topic, @Wire.Sparse String readable) implements BoundHeader {}

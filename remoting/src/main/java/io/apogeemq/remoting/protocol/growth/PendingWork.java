@@ -1,6 +1,5 @@
 package io.apogeemq.remoting.protocol.growth;
 
-import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
@@ -25,6 +24,5 @@ public record PendingWork(
 
     public PendingWork {
         topics = List.copyOf(topics);
-        requireNonNull(continueAfter, "continueAfter");
     }
 }

@@ -1,6 +1,5 @@
 package io.apogeemq.remoting.protocol.growth;
 
-import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
@@ -17,9 +16,4 @@ public record PendingWorkRequestHeader(
         String topic, String after, @Wire.Default(NO_DELAYED) long timersFrom)
         implements BoundHeader {
     public static final long NO_DELAYED = -1;
-
-    public PendingWorkRequestHeader {
-        requireNonNull(topic, "topic");
-        requireNonNull(after, "after");
-    }
 }

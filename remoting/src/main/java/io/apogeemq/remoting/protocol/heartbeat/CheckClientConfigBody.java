@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.heartbeat;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import java.util.Objects;
 
 /**
  * Body of CHECK_CLIENT_CONFIG (46): a subscription that the broker should validate.
@@ -14,12 +13,4 @@ public record CheckClientConfigBody(
         @Wire.Default String group,
         @Wire.Sparse String namespace, // empty: none
         SubscriptionData subscriptionData)
-        implements BoundBody {
-
-    public CheckClientConfigBody {
-        Objects.requireNonNull(clientId, "clientId");
-        Objects.requireNonNull(group, "group");
-        Objects.requireNonNull(namespace, "namespace");
-        Objects.requireNonNull(subscriptionData, "subscriptionData");
-    }
-}
+        implements BoundBody {}

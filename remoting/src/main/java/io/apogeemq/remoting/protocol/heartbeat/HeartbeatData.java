@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.heartbeat;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Body of HEART_BEAT (34): the client and its producer and consumer groups.
@@ -22,7 +21,6 @@ public record HeartbeatData(
         implements BoundBody {
 
     public HeartbeatData {
-        Objects.requireNonNull(clientId, "clientId");
         producerDataSet = List.copyOf(producerDataSet);
         consumerDataSet = List.copyOf(consumerDataSet);
     }

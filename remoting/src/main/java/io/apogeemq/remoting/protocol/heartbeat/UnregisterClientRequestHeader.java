@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.heartbeat;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of UNREGISTER_CLIENT (35).
@@ -13,11 +12,4 @@ public record UnregisterClientRequestHeader(
         @Wire.Name("clientID") String clientId,
         @Wire.Sparse String producerGroup,
         @Wire.Sparse String consumerGroup)
-        implements BoundHeader {
-
-    public UnregisterClientRequestHeader {
-        Objects.requireNonNull(clientId, "clientId");
-        Objects.requireNonNull(producerGroup, "producerGroup");
-        Objects.requireNonNull(consumerGroup, "consumerGroup");
-    }
-}
+        implements BoundHeader {}

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.lock;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Body of LOCK_BATCH_MQ (41) and UNLOCK_BATCH_MQ (42): the queues to lock or unlock.
@@ -18,8 +17,6 @@ public record LockBatchRequestBody(
         implements BoundBody {
 
     public LockBatchRequestBody {
-        Objects.requireNonNull(consumerGroup, "consumerGroup");
-        Objects.requireNonNull(clientId, "clientId");
         mqSet = List.copyOf(mqSet);
     }
 

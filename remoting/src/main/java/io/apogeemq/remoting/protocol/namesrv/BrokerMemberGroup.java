@@ -5,7 +5,6 @@ import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.Collections;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,8 +19,6 @@ public record BrokerMemberGroup(
         implements BoundBody {
 
     public BrokerMemberGroup {
-        Objects.requireNonNull(cluster, "cluster");
-        Objects.requireNonNull(brokerName, "brokerName");
         brokerAddrs = Collections.unmodifiableSortedMap(new TreeMap<>(brokerAddrs));
     }
 

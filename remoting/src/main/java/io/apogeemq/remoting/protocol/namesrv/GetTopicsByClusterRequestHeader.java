@@ -1,16 +1,10 @@
 package io.apogeemq.remoting.protocol.namesrv;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of GET_TOPICS_BY_CLUSTER (224).
  *
  * <p>Source: wire spec, requests-namesrv, section 10.
  */
-public record GetTopicsByClusterRequestHeader(String cluster) implements BoundHeader {
-
-    public GetTopicsByClusterRequestHeader {
-        Objects.requireNonNull(cluster, "cluster");
-    }
-}
+public record GetTopicsByClusterRequestHeader(String cluster) implements BoundHeader {}

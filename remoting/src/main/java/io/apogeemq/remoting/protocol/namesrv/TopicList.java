@@ -4,7 +4,6 @@ import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Body with a list of topics (codes 206, 224, 304, 305, 311 to 313, 343).
@@ -18,7 +17,6 @@ public record TopicList(
 
     public TopicList {
         topicList = List.copyOf(topicList);
-        Objects.requireNonNull(brokerAddr, "brokerAddr");
     }
 
     /** A list without a broker's address. */

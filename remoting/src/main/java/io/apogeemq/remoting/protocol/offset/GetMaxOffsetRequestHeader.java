@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.offset;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of GET_MAX_OFFSET (30).
@@ -11,9 +10,4 @@ import java.util.Objects;
  */
 public record GetMaxOffsetRequestHeader(
         String topic, int queueId, @Wire.Default(flag = true) boolean committed)
-        implements BoundHeader {
-
-    public GetMaxOffsetRequestHeader {
-        Objects.requireNonNull(topic, "topic");
-    }
-}
+        implements BoundHeader {}

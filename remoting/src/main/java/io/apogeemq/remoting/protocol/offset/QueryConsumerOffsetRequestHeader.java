@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.offset;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of QUERY_CONSUMER_OFFSET (14).
@@ -14,10 +13,4 @@ public record QueryConsumerOffsetRequestHeader(
         String topic,
         int queueId,
         @Wire.Default(flag = true) boolean setZeroIfNotFound)
-        implements BoundHeader {
-
-    public QueryConsumerOffsetRequestHeader {
-        Objects.requireNonNull(consumerGroup, "consumerGroup");
-        Objects.requireNonNull(topic, "topic");
-    }
-}
+        implements BoundHeader {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.query;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of QUERY_MESSAGE (12): by key or by unique key.
@@ -17,11 +16,4 @@ public record QueryMessageRequestHeader(
         long endTimestamp,
         @Wire.Name("_UNIQUE_KEY_QUERY") boolean uniqueKeyQuery,
         @Wire.Sparse String indexType) // K, U or T; 5.4 only
-        implements BoundHeader {
-
-    public QueryMessageRequestHeader {
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(key, "key");
-        Objects.requireNonNull(indexType, "indexType");
-    }
-}
+        implements BoundHeader {}

@@ -4,7 +4,6 @@ import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.HeaderFields;
-import java.util.Objects;
 
 /**
  * Header of VIEW_MESSAGE_BY_ID (33).
@@ -14,10 +13,6 @@ import java.util.Objects;
 public record ViewMessageRequestHeader(
         @Wire.Sparse String topic, long offset) // physical offset of the record in the CommitLog
         implements BoundHeader {
-
-    public ViewMessageRequestHeader {
-        Objects.requireNonNull(topic, "topic");
-    }
 
     /** Whether a request asks for the record as it is in the log, and not for a message of a packed batch. */
     public static boolean wantsStored(HeaderFields in) {

@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.redrive;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of REDRIVE_DEAD_LETTERS (30002), a request that only ApogeeMQ has. The answer is a {@link
@@ -26,9 +25,4 @@ public record RedriveRequestHeader(String action, String group) implements Bound
 
     /** Stop the running redrive of the group, and report as {@link #STATUS} does. */
     public static final String STOP = "stop";
-
-    public RedriveRequestHeader {
-        Objects.requireNonNull(action, "action");
-        Objects.requireNonNull(group, "group");
-    }
 }

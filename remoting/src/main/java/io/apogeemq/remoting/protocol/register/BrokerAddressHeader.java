@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.register;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of UNREGISTER_BROKER (104) and QUERY_DATA_VERSION (322).
@@ -10,11 +9,4 @@ import java.util.Objects;
  */
 public record BrokerAddressHeader(
         String brokerName, String brokerAddr, String clusterName, long brokerId)
-        implements BoundHeader {
-
-    public BrokerAddressHeader {
-        Objects.requireNonNull(brokerName, "brokerName");
-        Objects.requireNonNull(brokerAddr, "brokerAddr");
-        Objects.requireNonNull(clusterName, "clusterName");
-    }
-}
+        implements BoundHeader {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.register;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of BROKER_HEARTBEAT (904), to name servers and controllers, usually one-way.
@@ -24,10 +23,4 @@ public record BrokerHeartbeatRequestHeader(
 
     /** The sender omitted the number. */
     public static final int NO_VALUE = -1;
-
-    public BrokerHeartbeatRequestHeader {
-        Objects.requireNonNull(clusterName, "clusterName");
-        Objects.requireNonNull(brokerAddr, "brokerAddr");
-        Objects.requireNonNull(brokerName, "brokerName");
-    }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.register;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of REGISTER_BROKER (103).
@@ -32,13 +31,4 @@ public record RegisterBrokerRequestHeader(
 
     /** The broker does not say when it started. */
     public static final long UNKNOWN_START = 0;
-
-    public RegisterBrokerRequestHeader {
-        Objects.requireNonNull(brokerName, "brokerName");
-        Objects.requireNonNull(brokerAddr, "brokerAddr");
-        Objects.requireNonNull(clusterName, "clusterName");
-        Objects.requireNonNull(haServerAddr, "haServerAddr");
-        Objects.requireNonNull(zoneName, "zoneName");
-        Objects.requireNonNull(externalAddr, "externalAddr");
-    }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.register;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of the reply to REGISTER_BROKER (103); empty for a master.
@@ -10,10 +9,4 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-namesrv, section 2.
  */
 public record RegisterBrokerResponseHeader(
-        @Wire.Sparse String haServerAddr, @Wire.Sparse String masterAddr) implements BoundHeader {
-
-    public RegisterBrokerResponseHeader {
-        Objects.requireNonNull(haServerAddr, "haServerAddr");
-        Objects.requireNonNull(masterAddr, "masterAddr");
-    }
-}
+        @Wire.Sparse String haServerAddr, @Wire.Sparse String masterAddr) implements BoundHeader {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.replica;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of ATTACH_REPLICA (30005), a request that only ApogeeMQ has. The body has records of the
@@ -21,11 +20,4 @@ public record AttachReplicaRequestHeader(
         @Wire.Default int masterEpoch,
         long logEnd,
         @Wire.Name("atEnd") boolean isAtEnd)
-        implements BoundHeader {
-
-    public AttachReplicaRequestHeader {
-        Objects.requireNonNull(clusterName, "clusterName");
-        Objects.requireNonNull(brokerName, "brokerName");
-        Objects.requireNonNull(brokerAddr, "brokerAddr");
-    }
-}
+        implements BoundHeader {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.replica;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of the reply to ATTACH_REPLICA (30005). The body from an elected master is {@link
@@ -33,8 +32,4 @@ public record AttachReplicaResponseHeader(
 
     /** The replica can't follow yet. */
     public static final long NO_TICKET = 0;
-
-    public AttachReplicaResponseHeader {
-        Objects.requireNonNull(haAddress, "haAddress");
-    }
 }

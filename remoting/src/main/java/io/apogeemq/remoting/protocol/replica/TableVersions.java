@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.replica;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.DataVersion;
-import java.util.Objects;
 
 /**
  * Body of COPY_TABLES (30006), a request that only ApogeeMQ has: the versions of the tables that a
@@ -19,12 +18,4 @@ public record TableVersions(
         DataVersion groups,
         DataVersion consumerOffsets,
         DataVersion delayOffsets)
-        implements BoundBody {
-
-    public TableVersions {
-        Objects.requireNonNull(topics, "topics");
-        Objects.requireNonNull(groups, "groups");
-        Objects.requireNonNull(consumerOffsets, "consumerOffsets");
-        Objects.requireNonNull(delayOffsets, "delayOffsets");
-    }
-}
+        implements BoundBody {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.send;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of RECALL_MESSAGE (370): cancels a message that is not yet due.
@@ -11,11 +10,4 @@ import java.util.Objects;
  */
 public record RecallMessageRequestHeader(
         @Wire.Sparse String producerGroup, String topic, String recallHandle)
-        implements BoundHeader {
-
-    public RecallMessageRequestHeader {
-        Objects.requireNonNull(producerGroup, "producerGroup");
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(recallHandle, "recallHandle");
-    }
-}
+        implements BoundHeader {}

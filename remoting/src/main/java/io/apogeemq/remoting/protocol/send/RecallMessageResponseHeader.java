@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.send;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of the reply to RECALL_MESSAGE (370).
@@ -12,10 +11,4 @@ import java.util.Objects;
 public record RecallMessageResponseHeader(
         @Wire.Sparse String msgId, // unique key of the cancelled message
         @Wire.Name("MSG_REGION") @Wire.Sparse String regionId)
-        implements BoundHeader {
-
-    public RecallMessageResponseHeader {
-        Objects.requireNonNull(msgId, "msgId");
-        Objects.requireNonNull(regionId, "regionId");
-    }
-}
+        implements BoundHeader {}

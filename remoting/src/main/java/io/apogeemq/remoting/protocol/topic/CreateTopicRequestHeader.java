@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.topic;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of UPDATE_AND_CREATE_TOPIC (17).
@@ -20,12 +19,4 @@ public record CreateTopicRequestHeader(
         boolean order,
         @Wire.Sparse String attributes, // +key=value,-key2
         boolean force)
-        implements BoundHeader {
-
-    public CreateTopicRequestHeader {
-        Objects.requireNonNull(topic, "topic");
-        Objects.requireNonNull(defaultTopic, "defaultTopic");
-        Objects.requireNonNull(topicFilterType, "topicFilterType");
-        Objects.requireNonNull(attributes, "attributes");
-    }
-}
+        implements BoundHeader {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.topic;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of GET_TOPIC_CONFIG (351).
@@ -10,9 +9,4 @@ import java.util.Objects;
  * <p>Source: wire spec, requests-admin, "GET_TOPIC_CONFIG".
  */
 public record GetTopicConfigRequestHeader(String topic, @Wire.Name("lo") boolean withMapping)
-        implements BoundHeader {
-
-    public GetTopicConfigRequestHeader {
-        Objects.requireNonNull(topic, "topic");
-    }
-}
+        implements BoundHeader {}

@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.topic;
 
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.Objects;
 
 /**
  * Header of GET_TOPIC_STATS_INFO (202), DELETE_TOPIC_IN_BROKER (215), REGISTER_TOPIC_IN_NAMESRV
@@ -9,9 +8,4 @@ import java.util.Objects;
  *
  * <p>Source: wire spec, requests-admin, and requests-namesrv, section 11.
  */
-public record TopicHeader(String topic) implements BoundHeader {
-
-    public TopicHeader {
-        Objects.requireNonNull(topic, "topic");
-    }
-}
+public record TopicHeader(String topic) implements BoundHeader {}
