@@ -31,10 +31,6 @@ final class StateReader {
     private long changeStart; // physical offset
 
     /** Begins at a physical offset. */
-    StateReader(MessageReads store, long from) {
-        this(store, from, new StateRecords());
-    }
-
     StateReader(MessageReads store, long from, StateRecords records) {
         this.store = store;
         this.records = records;

@@ -1,6 +1,7 @@
 package io.apogeemq.store.checkpoint;
 
 import io.apogeemq.common.io.AtomicFile;
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.store.file.Misplaced;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.ByteArrayInputStream;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.zip.CRC32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -255,7 +255,7 @@ public final class QueueRegistry {
             writeText(out, deleted.topic());
             out.writeLong(deleted.belowPhysicalOffset());
         }
-        out.writeInt(crcOf(bytes.toByteArray(), bytes.size()));
+        out.writeInt(Crc.of(bytes.toByteArray(), bytes.size()));
         file.replace(bytes.toByteArray());
         return bytes.size();
     }
@@ -272,7 +272,7 @@ public final class QueueRegistry {
         }
         ByteBuffer view = ByteBuffer.wrap(bytes);
         return (view.getLong(0) == MARK || view.getLong(0) == OLD_MARK)
-                && view.getInt(bytes.length - 4) == crcOf(bytes, bytes.length - 4);
+                && view.getInt(bytes.length - 4) == Crc.of(bytes, bytes.length - 4);
     }
 
     private static Content parse(byte[] bytes) throws IOException {
@@ -309,11 +309,5 @@ public final class QueueRegistry {
 
     private static String readText(DataInputStream in) throws IOException {
         return new String(in.readNBytes(in.readUnsignedShort()), StandardCharsets.UTF_8);
-    }
-
-    private static int crcOf(byte[] bytes, int length) {
-        CRC32 crc = new CRC32();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 }

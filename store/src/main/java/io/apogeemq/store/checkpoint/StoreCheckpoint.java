@@ -1,11 +1,11 @@
 package io.apogeemq.store.checkpoint;
 
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.zip.CRC32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -195,8 +195,6 @@ public final class StoreCheckpoint {
     }
 
     private static int crcOf(ByteBuffer page) {
-        CRC32 crc = new CRC32();
-        crc.update(page.slice(0, CRC_AT));
-        return (int) crc.getValue();
+        return Crc.of(page.slice(0, CRC_AT));
     }
 }

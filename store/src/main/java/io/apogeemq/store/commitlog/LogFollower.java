@@ -1,11 +1,11 @@
 package io.apogeemq.store.commitlog;
 
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.MappedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -336,9 +336,7 @@ public final class LogFollower {
     }
 
     private int crcOf(int at, int count) {
-        CRC32 crc = new CRC32();
-        crc.update(bytes.slice(at, count));
-        return (int) crc.getValue();
+        return Crc.of(bytes.slice(at, count));
     }
 
     /** Does for the record in the scanner what an append does. Hot. */

@@ -1,9 +1,9 @@
 package io.apogeemq.store.commitlog;
 
 import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.store.append.Crc31;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
-import java.util.zip.CRC32;
 
 /** Describes why the bytes at a position are not a valid record. Threads: pure functions. */
 final class RecordDiagnosis {
@@ -48,9 +48,7 @@ final class RecordDiagnosis {
         if (bodyBytes < 0 || bodyBytes > size - body) {
             return "its lengths don't add up to its size '" + size + "'";
         }
-        CRC32 crc = new CRC32();
-        crc.update(bytes.slice(at + body, bodyBytes));
-        int is = bodyBytes == 0 ? 0 : (int) crc.getValue() & 0x7FFFFFFF;
+        int is = Crc31.of(bytes.slice(at + body, bodyBytes));
         int says = bytes.getInt(at + RecordLayout.BODY_CRC);
         if (is != says) {
             return "checksum of the body is '" + is + "', the record says '" + says + "'";

@@ -1,8 +1,8 @@
 package io.apogeemq.store.commitlog;
 
 import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.store.append.Crc31;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32;
 
 /**
  * Changes a record for another place in a log. The record's lengths must have been checked.
@@ -15,7 +15,7 @@ public final class RecordMove {
     /** Whether the body of the record at a position matches its checksum. */
     public static boolean hasIntactBody(ByteBuffer bytes, int at) {
         int body = at + headerBytes(bytes.getInt(at + RecordLayout.SYS_FLAG));
-        return crcOf(bytes.slice(body, bytes.getInt(body - Integer.BYTES)))
+        return Crc31.of(bytes.slice(body, bytes.getInt(body - Integer.BYTES)))
                 == bytes.getInt(at + RecordLayout.BODY_CRC);
     }
 
@@ -36,7 +36,7 @@ public final class RecordMove {
         if (record.getLong(crcAt) == RecordLayout.RECORD_CRC_NAME
                 && crcAt >= propertiesAt(record, sysFlag)) {
             byte[] property = new byte[RecordCrc.BYTES];
-            RecordCrc.put(property, 0, crcOf(record.slice(0, crcAt)));
+            RecordCrc.put(property, 0, Crc31.of(record.slice(0, crcAt)));
             record.put(crcAt, property);
         }
     }
@@ -52,11 +52,5 @@ public final class RecordMove {
     private static int headerBytes(int sysFlag) {
         return RecordLayout.headerBytes(
                 RecordLayout.bornHostBytes(sysFlag), RecordLayout.storeHostBytes(sysFlag));
-    }
-
-    private static int crcOf(ByteBuffer bytes) {
-        CRC32 crc = new CRC32();
-        crc.update(bytes);
-        return (int) crc.getValue() & 0x7FFFFFFF;
     }
 }

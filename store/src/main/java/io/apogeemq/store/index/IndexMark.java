@@ -1,8 +1,8 @@
 package io.apogeemq.store.index;
 
+import io.apogeemq.common.io.Crc;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.CRC32;
 
 /**
  * Our progress mark in entry 0 of an index file, which no chain uses.
@@ -29,7 +29,7 @@ record IndexMark(boolean chainsForced, int nextEntry, long completeBelow) {
     static Optional<IndexMark> read(ByteBuffer entry) {
         int kind = entry.getInt(0);
         boolean isMark = kind == ENTRIES_FORCED || kind == ALL_FORCED;
-        if (!isMark || entry.getInt(16) != crcOf(entry.slice(0, 16))) {
+        if (!isMark || entry.getInt(16) != Crc.of(entry.slice(0, 16))) {
             return Optional.empty();
         }
         return Optional.of(new IndexMark(kind == ALL_FORCED, entry.getInt(4), entry.getLong(8)));
@@ -41,12 +41,6 @@ record IndexMark(boolean chainsForced, int nextEntry, long completeBelow) {
                         .putInt(chainsForced ? ALL_FORCED : ENTRIES_FORCED)
                         .putInt(nextEntry)
                         .putLong(completeBelow);
-        return bytes.putInt(crcOf(bytes.slice(0, 16))).flip();
-    }
-
-    private static int crcOf(ByteBuffer bytes) {
-        CRC32 crc = new CRC32();
-        crc.update(bytes);
-        return (int) crc.getValue();
+        return bytes.putInt(Crc.of(bytes.slice(0, 16))).flip();
     }
 }

@@ -1,9 +1,9 @@
 package io.apogeemq.store.replica;
 
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.common.message.RecordLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32;
 
 /**
  * The proof that two logs have a common history, for replication, repairs and backups. A record names its offsets, its
@@ -40,9 +40,7 @@ public final class CommonHistory {
 
     /** Identifies the record in the remaining bytes of a buffer. */
     public static RecordMark mark(long physicalOffset, ByteBuffer record) {
-        CRC32 crc = new CRC32();
-        crc.update(record.duplicate());
-        return new RecordMark(physicalOffset, record.remaining(), (int) crc.getValue());
+        return new RecordMark(physicalOffset, record.remaining(), Crc.of(record));
     }
 
     /** Whether the same record begins at an offset in both logs. Equal zeros or fillers prove nothing. */

@@ -1,6 +1,7 @@
 package io.apogeemq.store.replica;
 
 import io.apogeemq.common.io.AtomicFile;
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.common.io.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32;
 
 /**
  * The epochs of a log: which master's term begins at which physical offset. In RocketMQ's format,
@@ -110,8 +110,6 @@ public final class EpochFile {
     }
 
     private static long crcOf(String lines) {
-        CRC32 crc = new CRC32();
-        crc.update(lines.getBytes(StandardCharsets.US_ASCII));
-        return crc.getValue() & 0x7FFFFFFF;
+        return Crc.of(lines.getBytes(StandardCharsets.US_ASCII)) & 0x7FFFFFFF;
     }
 }

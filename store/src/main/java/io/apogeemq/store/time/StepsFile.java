@@ -1,13 +1,13 @@
 package io.apogeemq.store.time;
 
 import io.apogeemq.common.io.AtomicFile;
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.store.time.Timeline.Step;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,8 +79,6 @@ final class StepsFile {
     }
 
     private static int crcOf(byte[] content) {
-        CRC32 crc = new CRC32();
-        crc.update(content, 0, content.length - Integer.BYTES);
-        return (int) crc.getValue();
+        return Crc.of(content, content.length - Integer.BYTES);
     }
 }

@@ -1,11 +1,11 @@
 package io.apogeemq.store.timer;
 
 import io.apogeemq.common.io.AtomicFile;
+import io.apogeemq.common.io.Crc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.zip.CRC32;
 
 /**
  * How far the timers were when wheel and timer log were last flushed: the file {@code timercheck}.
@@ -87,7 +87,7 @@ record TimerCheck(
             return page.getLong(0) > 0; // RocketMQ's alone
         }
         return page.getLong(MARK_AT) == MARK
-                && page.getInt(CRC_AT) == crcOf(page.slice(MARK_AT, CRC_AT - MARK_AT))
+                && page.getInt(CRC_AT) == Crc.of(page.slice(MARK_AT, CRC_AT - MARK_AT))
                 && of(page).recordsBelow() <= recordsBelow;
     }
 
@@ -108,7 +108,7 @@ record TimerCheck(
     private static TimerCheck of(ByteBuffer page) {
         boolean isOurs =
                 page.getLong(MARK_AT) == MARK
-                        && page.getInt(PEER_CRC_AT) == crcOf(page.slice(0, PEER_BYTES));
+                        && page.getInt(PEER_CRC_AT) == Crc.of(page.slice(0, PEER_BYTES));
         return new TimerCheck(
                 isOurs,
                 isOurs ? page.getLong(264) : page.getLong(0) / 1000,
@@ -138,19 +138,13 @@ record TimerCheck(
         page.putLong(288, delivered.copiesFrom()).putLong(296, takenInBelow);
         page.putLong(304, recordsBelow).putLong(312, unsettledUntil);
         page.putLong(320, oldestUnit).putInt(328, wheelChecksum);
-        page.putInt(PEER_CRC_AT, crcOf(page.slice(0, PEER_BYTES)));
-        page.putInt(CRC_AT, crcOf(page.slice(MARK_AT, CRC_AT - MARK_AT)));
+        page.putInt(PEER_CRC_AT, Crc.of(page.slice(0, PEER_BYTES)));
+        page.putInt(CRC_AT, Crc.of(page.slice(MARK_AT, CRC_AT - MARK_AT)));
         return page.array();
     }
 
     /** RocketMQ's fields only, as its slaves copy them. */
     byte[] toPeerBytes(long now) {
         return Arrays.copyOf(toBytes(now), PEER_BYTES);
-    }
-
-    private static int crcOf(ByteBuffer bytes) {
-        CRC32 crc = new CRC32();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 }

@@ -3,6 +3,7 @@ package io.apogeemq.admin.adopt;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.common.config.ByteSize;
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.json.JsonBody;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.zip.CRC32;
 
 /**
  * Where the log and the queues of a running broker ended. The log does not show the end of a queue
@@ -79,9 +79,7 @@ record QueueEnds(
     }
 
     static long crcOf(ByteBuffer record) {
-        CRC32 crc = new CRC32();
-        crc.update(record);
-        return crc.getValue();
+        return Integer.toUnsignedLong(Crc.of(record));
     }
 
     /** Empty for a queue that the broker did not list. */

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.backup;
 
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.backup.BackupTables;
@@ -127,7 +128,7 @@ public final class BackupFolder {
     byte[] packedTables(Manifest backup) throws IOException {
         Path file = tablesFile(backup.number());
         byte[] packed = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
-        if (crcOf(packed) != backup.tablesCrc32()) {
+        if (Crc.of(packed) != backup.tablesCrc32()) {
             throw new DamagedBackup(file, "missing, or wrong checksum");
         }
         return packed;
@@ -259,12 +260,6 @@ public final class BackupFolder {
         for (Chunk chunk : unused) {
             files.delete(file(chunk));
         }
-    }
-
-    static int crcOf(byte[] bytes) {
-        CRC32 crc = new CRC32();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 
     private static JsonObject unpack(byte[] packed) throws IOException {

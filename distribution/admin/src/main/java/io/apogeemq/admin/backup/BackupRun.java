@@ -1,6 +1,7 @@
 package io.apogeemq.admin.backup;
 
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.store.replica.CommonHistory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -130,7 +131,7 @@ final class BackupRun {
                         settings,
                         session.logStart(),
                         session.logEnd(),
-                        BackupFolder.crcOf(tables),
+                        Crc.of(tables),
                         chunks);
         folder.commit(backup, tables);
         return backup;

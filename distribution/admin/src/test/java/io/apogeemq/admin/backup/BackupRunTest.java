@@ -12,6 +12,7 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
@@ -333,7 +334,7 @@ class BackupRunTest {
                         last.settings(),
                         last.logStart(),
                         last.logEnd(),
-                        BackupFolder.crcOf(packed.toByteArray()),
+                        Crc.of(packed.toByteArray()),
                         last.chunks()),
                 packed.toByteArray());
     }

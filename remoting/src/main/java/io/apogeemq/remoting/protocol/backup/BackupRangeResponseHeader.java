@@ -1,7 +1,7 @@
 package io.apogeemq.remoting.protocol.backup;
 
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.remoting.command.BoundHeader;
-import java.util.zip.CRC32;
 
 /**
  * Header of the replies to a {@link BackupRangeRequestHeader}. It describes the body, which is the first part of the range. For MARK_BACKUP_LOG it describes the last record up to the end of the range, and is all zeros if there is none.
@@ -13,8 +13,6 @@ public record BackupRangeResponseHeader(long to, int crc32) implements BoundHead
 
     /** For a body that begins at an offset. */
     public static BackupRangeResponseHeader of(long from, byte[] body) {
-        CRC32 crc = new CRC32();
-        crc.update(body);
-        return new BackupRangeResponseHeader(from + body.length, (int) crc.getValue());
+        return new BackupRangeResponseHeader(from + body.length, Crc.of(body));
     }
 }

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.protocol.register;
 
+import io.apogeemq.common.io.Crc;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
@@ -11,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.zip.CRC32;
 
 /**
  * Body of REGISTER_BROKER (103): all topics of a broker, or the changed ones.
@@ -72,9 +72,7 @@ public record RegisterBrokerBody(TopicConfigTable topicTable, List<String> filte
 
     /** The checksum of the body as sent. */
     public static int crc32(byte[] body) {
-        CRC32 crc = new CRC32();
-        crc.update(body);
-        return (int) (crc.getValue() & 0x7FFFFFFF);
+        return Crc.of(body) & 0x7FFFFFFF;
     }
 
     @Override
