@@ -4,9 +4,11 @@ import static io.apogeemq.store.MessageStore.NONE;
 import static io.apogeemq.store.read.ArchivedQueues.NOTHING;
 
 import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.read.ArchivedQueues;
+import io.apogeemq.store.read.ArchivedQueues.Matches;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.LogQueue;
 import io.apogeemq.store.read.MessageReader;
@@ -19,6 +21,7 @@ import io.apogeemq.store.read.TimeBoundary;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * The broker's view of plain, packed, light and archived queues; internal. It makes one queue of what the
@@ -106,6 +109,32 @@ public final class WholeQueues {
         return archive()
                 .map(it -> it.fetchMessage(topics, physicalOffset))
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    /** The same, but it waits; see {@link ArchivedQueues#message}. */
+    public Optional<MappedSlice> messageBeyondLog(
+            String topic, long physicalOffset, Predicate<String> isAllowed) {
+        return archive().flatMap(it -> it.message(topic, physicalOffset, isAllowed));
+    }
+
+    /** Finds messages by key among those that have left the log. Waits. */
+    public Matches queryBeyondLog(KeyQuery wanted) {
+        ArchivedQueues now = archive;
+        return now == null
+                ? Matches.NONE
+                : now.find(
+                        wanted.topic(),
+                        wanted.key(),
+                        wanted.uniqueOnly(),
+                        wanted.mostMessages(),
+                        wanted.mostBytes(),
+                        wanted.beginTimestamp(),
+                        wanted.endTimestamp());
+    }
+
+    /** Whether a long retention keeps messages after their log file is gone. */
+    public boolean canOutliveLog() {
+        return archive().filter(ArchivedQueues::isConfigured).isPresent();
     }
 
     boolean mayBeCold(LogQueue queue, ReadRequest request) {

@@ -23,7 +23,7 @@ import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
 import io.apogeemq.remoting.protocol.admin.GetConsumerStatusRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.RemotingException;
-import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.MessageStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ final class ClientRelay {
     private final ConsumerGroups consumers;
     private final GroupConfigs groups;
     private final TopicConfigs topics;
-    private final MessageReads store;
+    private final MessageStore store;
     private final BrokerIdentity identity;
 
     ClientRelay(

@@ -24,7 +24,6 @@ import io.apogeemq.remoting.protocol.lag.Throughput;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.store.MessageStore;
-import io.apogeemq.store.read.ArchivedQueues;
 import io.apogeemq.store.retention.RetentionTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -351,11 +350,7 @@ final class LagCalculator {
             long ofFile = isInNewestFile ? now.ofNewestFile() : now.ofMessage(stored);
             Optional<Duration> own = topics.find(topic).flatMap(Retention::of);
             if (own.isPresent()) {
-                return now.ofRetention(
-                        own.get(),
-                        stored,
-                        ofFile,
-                        store.archive().filter(ArchivedQueues::isConfigured).isPresent());
+                return now.ofRetention(own.get(), stored, ofFile, store.queues().canOutliveLog());
             }
             return TopicName.isDeadLetter(topic)
                     ? Math.min(ofFile, now.ofDeadLetter(stored))

@@ -88,7 +88,7 @@ final class FindProcessor {
         found.removeIf(it -> !it.isVisibleTo(rights) || copies.isOrphan(it));
         byte[] ofLog = records(found);
         int max = Math.min(asked.maxNum(), MAX_MESSAGES);
-        var older = QueryMessageProcessor.archived(store, asked, max, found.size(), ofLog.length);
+        var older = QueryMessageProcessor.beyondLog(store, asked, max, found.size(), ofLog.length);
         if (found.isEmpty() && older.records().isEmpty()) {
             throw new RequestRefused(
                     ResponseCode.QUERY_NOT_FOUND,

@@ -14,7 +14,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.query.QueryMessageRequestHeader;
 import io.apogeemq.remoting.protocol.query.QueryMessageResponseHeader;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
@@ -49,10 +49,10 @@ public final class QueryMessageProcessor {
 
     private static final String TAG = "T";
 
-    private final MessageReads store;
+    private final MessageStore store;
     private final StateJournal journal;
 
-    public QueryMessageProcessor(MessageReads store, StateJournal journal) {
+    public QueryMessageProcessor(MessageStore store, StateJournal journal) {
         this.journal = requireNonNull(journal, "journal");
         this.store = requireNonNull(store, "store");
     }
@@ -77,16 +77,7 @@ public final class QueryMessageProcessor {
                     "maxNum '" + header.maxNum() + "' must be above zero");
             return;
         }
-        Optional<QueryResult> found =
-                store.query(
-                        new KeyQuery(
-                                header.topic(),
-                                header.key(),
-                                header.uniqueKeyQuery(),
-                                max,
-                                MAX_BYTES,
-                                header.beginTimestamp(),
-                                header.endTimestamp()));
+        Optional<QueryResult> found = store.query(queryOf(header, max, MAX_BYTES));
         if (found.isEmpty()) {
             reply.fail(
                     ResponseCode.QUERY_NOT_FOUND,
@@ -95,7 +86,7 @@ public final class QueryMessageProcessor {
         }
         try (QueryResult result = found.get()) {
             int bytes = result.records().stream().mapToInt(MappedSlice::length).sum();
-            Matches older = archived(store, header, max, result.records().size(), bytes);
+            Matches older = beyondLog(store, header, max, result.records().size(), bytes);
             journal.catchUpFor(reply.rights());
             reply.rights().requireReading(header.topic());
             reply.send(answer(header, older, result, reply.rights()));
@@ -107,34 +98,34 @@ public final class QueryMessageProcessor {
      *
      * @throws RequestRefused if there is no message at all, but the archive may have one
      */
-    public static Matches archived(
-            MessageReads store,
+    public static Matches beyondLog(
+            MessageStore store,
             QueryMessageRequestHeader asked,
             int max,
             int found,
             int foundBytes) {
-        if (store.archive().isEmpty()
-                || found >= (asked.uniqueKeyQuery() ? 1 : max)
-                || foundBytes >= MAX_BYTES) {
+        if (found >= (asked.uniqueKeyQuery() ? 1 : max) || foundBytes >= MAX_BYTES) {
             return Matches.NONE;
         }
         Matches older =
-                store.archive()
-                        .get()
-                        .find(
-                                asked.topic(),
-                                asked.key(),
-                                asked.uniqueKeyQuery(),
-                                max - found,
-                                MAX_BYTES - foundBytes,
-                                asked.beginTimestamp(),
-                                asked.endTimestamp());
+                store.queues().queryBeyondLog(queryOf(asked, max - found, MAX_BYTES - foundBytes));
         if (found == 0 && older.records().isEmpty() && !older.problem().isEmpty()) {
             throw new RequestRefused(
                     ResponseCode.SYSTEM_BUSY,
                     "no message was found so far, but " + older.problem());
         }
         return older;
+    }
+
+    private static KeyQuery queryOf(QueryMessageRequestHeader asked, int messages, int bytes) {
+        return new KeyQuery(
+                asked.topic(),
+                asked.key(),
+                asked.uniqueKeyQuery(),
+                messages,
+                bytes,
+                asked.beginTimestamp(),
+                asked.endTimestamp());
     }
 
     private static boolean isVisible(MappedSlice record, Rights rights) {
@@ -144,7 +135,7 @@ public final class QueryMessageProcessor {
     }
 
     /** What to add when nothing is found. */
-    public static String limitOf(MessageReads store, String topic) {
+    public static String limitOf(MessageStore store, String topic) {
         return store.layoutOf(topic)
                 .limitOfIndex()
                 .map(it -> "; the topic " + it + ": find the others by offset, offset id or time")

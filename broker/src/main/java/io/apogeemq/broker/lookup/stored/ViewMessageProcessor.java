@@ -14,7 +14,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
-import io.apogeemq.store.MessageReads;
+import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.MappedSlice;
 import java.util.Arrays;
 import java.util.List;
@@ -30,10 +30,10 @@ import java.util.function.Predicate;
 public final class ViewMessageProcessor {
     public static final Permission PERMISSION = Permission.ofMessage("Sub or Get");
 
-    private final MessageReads store;
+    private final MessageStore store;
     private final StateJournal journal;
 
-    public ViewMessageProcessor(MessageReads store, StateJournal journal) {
+    public ViewMessageProcessor(MessageStore store, StateJournal journal) {
         this.journal = requireNonNull(journal, "journal");
         this.store = requireNonNull(store, "store");
     }
@@ -43,12 +43,12 @@ public final class ViewMessageProcessor {
      * the messages of a deleted topic, only super users find.
      */
     public static Optional<byte[]> forClients(
-            MessageReads store, long physicalOffset, Rights rights) {
+            MessageStore store, long physicalOffset, Rights rights) {
         return find(store, "", physicalOffset, false, rights, () -> {});
     }
 
     private static Optional<byte[]> find(
-            MessageReads store,
+            MessageStore store,
             String topic,
             long physicalOffset,
             boolean asStored,
@@ -63,7 +63,7 @@ public final class ViewMessageProcessor {
             found = store.record(physicalOffset);
         } else if (found.isEmpty() && !asStored) {
             Predicate<String> mayRead = it -> rights.mayUse(it, List.of(Action.SUB, Action.GET));
-            found = store.archive().flatMap(it -> it.message(topic, physicalOffset, mayRead));
+            found = store.queues().messageBeyondLog(topic, physicalOffset, mayRead);
         }
         if (found.isEmpty()) {
             return Optional.empty();
