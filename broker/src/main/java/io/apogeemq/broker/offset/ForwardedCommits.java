@@ -1,6 +1,5 @@
 package io.apogeemq.broker.offset;
 
-import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.topic.LightTopics;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -19,14 +18,14 @@ import java.util.Map;
 public final class ForwardedCommits implements RequestProcessor {
     private final ClientOffsets offsets;
     private final OffsetTable table;
-    private final GroupConfigs groups;
+    private final ReaderRules readers;
     private final LightTopics topics;
 
     public ForwardedCommits(
-            ClientOffsets offsets, OffsetTable table, GroupConfigs groups, LightTopics topics) {
+            ClientOffsets offsets, OffsetTable table, ReaderRules readers, LightTopics topics) {
         this.offsets = offsets;
         this.table = table;
-        this.groups = groups;
+        this.readers = readers;
         this.topics = topics;
     }
 
@@ -34,9 +33,7 @@ public final class ForwardedCommits implements RequestProcessor {
     public void process(RemotingCommand request, Reply reply) {
         for (OffsetRow row :
                 OffsetRow.allOf(ConsumerOffsetTable.fromJson(request.bodyBytes()), Map.of())) {
-            boolean needsNoSettings =
-                    topics.isLight(row.topic()) && GroupConfigs.isOfLightQueues(row.group());
-            if (needsNoSettings || groups.findOrCreate(row.group()) != null) {
+            if (readers.admitsForwarded(row.group(), row.topic())) {
                 topics.find(row.topic()).ifPresent(topic -> commit(row, topic, reply.connection()));
             }
         }

@@ -59,6 +59,7 @@ public final class OffsetFeature {
     private final OffsetTable table;
     private final LogTruncation truncation;
     private final ClientOffsets clients;
+    private final ReaderRules readerRules;
     private final ConsumerGroups consumers;
     private BiConsumer<String, String> afterReset; // set before the ports open
 
@@ -82,8 +83,9 @@ public final class OffsetFeature {
         clients =
                 new ClientOffsets(
                         committed, truncation, consumers, store, leadership, host.isMaster());
-        var forwarded = new ForwardedCommits(clients, table, groups.configs(), topics.light());
-        var offsets = new OffsetProcessor(host, clients, truncation, groups.configs(), topics);
+        readerRules = new ReaderRules(groups.configs(), topics);
+        var forwarded = new ForwardedCommits(clients, table, readerRules, topics.light());
+        var offsets = new OffsetProcessor(host, clients, truncation, readerRules, topics);
         host.serve(
                 QUERY_CONSUMER_OFFSET,
                 offsets::query,
@@ -220,6 +222,10 @@ public final class OffsetFeature {
 
     public Progress progress() {
         return progress;
+    }
+
+    public ReaderRules readerRules() {
+        return readerRules;
     }
 
     public OffsetTable table() {

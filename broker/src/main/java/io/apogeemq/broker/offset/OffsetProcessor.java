@@ -3,7 +3,6 @@ package io.apogeemq.broker.offset;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.topic.LightTopics;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.broker.topic.TopicFeature;
@@ -43,7 +42,7 @@ public final class OffsetProcessor {
 
     private final ClientOffsets offsets;
     private final LogTruncation truncation;
-    private final GroupConfigs groups;
+    private final ReaderRules readers;
     private final TopicConfigs topics;
     private final LightTopics light;
     private final MessageReads store;
@@ -54,11 +53,11 @@ public final class OffsetProcessor {
             FeatureHost host,
             ClientOffsets offsets,
             LogTruncation truncation,
-            GroupConfigs groups,
+            ReaderRules readers,
             TopicFeature topics) {
         this.offsets = requireNonNull(offsets, "offsets");
         this.truncation = requireNonNull(truncation, "truncation");
-        this.groups = requireNonNull(groups, "groups");
+        this.readers = requireNonNull(readers, "readers");
         this.topics = topics.configs();
         this.light = topics.light();
         this.store = host.store();
@@ -128,11 +127,8 @@ public final class OffsetProcessor {
     /** Handles UPDATE_CONSUMER_OFFSET. Hot: sent for every queue every five seconds. */
     public void update(RemotingCommand request, Reply reply) {
         var header = UpdateConsumerOffsetRequestHeader.read(request.fields());
-        boolean isLight = light.isLight(header.topic());
         SubscriptionGroupConfig group =
-                isLight
-                        ? groups.findForLightQueue(header.consumerGroup(), reply)
-                        : groups.findOrCreate(header.consumerGroup(), reply);
+                readers.groupOrNull(header.consumerGroup(), header.topic(), reply);
         if (group == null) {
             reply.fail(
                     ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
@@ -149,11 +145,7 @@ public final class OffsetProcessor {
                 && !store.hasQueue(header.topic(), header.queueId())) {
             throw noQueue(header.topic(), header.queueId());
         }
-        if (isLight) {
-            groups.charges().committingLight(header.consumerGroup(), header.topic(), reply);
-        } else {
-            groups.charges().pulling(header.consumerGroup(), topic.get(), reply);
-        }
+        readers.chargeCommit(header.consumerGroup(), topic.get(), reply);
         answer(reply, header, offsets.commit(header, reply.connection(), reply.isWanted()));
     }
 

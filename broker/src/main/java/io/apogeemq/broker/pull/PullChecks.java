@@ -8,6 +8,7 @@ import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
+import io.apogeemq.broker.offset.ReaderRules;
 import io.apogeemq.broker.pull.PullRefused.Forbidder;
 import io.apogeemq.broker.topic.LightTopics;
 import io.apogeemq.broker.topic.TopicConfigs;
@@ -41,6 +42,7 @@ public final class PullChecks {
     private final TopicConfigs topics;
     private final LightTopics light;
     private final GroupConfigs groups;
+    private final ReaderRules readers;
     private final ConsumerGroups consumers;
     private final FilterTable filters;
 
@@ -51,6 +53,7 @@ public final class PullChecks {
         this.topics = core.topics().configs();
         this.light = core.topics().light();
         this.groups = core.groups().configs();
+        this.readers = core.offsets().readerRules();
         this.consumers = core.groups().consumers();
         this.filters = core.groups().filters();
     }
@@ -62,11 +65,7 @@ public final class PullChecks {
         TopicConfig topic = requireTopic(pull.topic()); // 5, 6
         requireQueue(topic, pull.queueId(), connection); // 8
         EntryFilter filter = filter(pull, group, connection); // 9 to 17
-        if (light.isLight(pull.topic())) {
-            chargeForLightQueue(pull, reply);
-        } else {
-            groups.charges().pulling(pull.consumerGroup(), topic, reply);
-        }
+        readers.chargePull(pull, topic, reply);
         ReadRequest read = readOf(pull, topic, filter);
         return new Pull(
                 pull,
@@ -180,22 +179,9 @@ public final class PullChecks {
         }
     }
 
-    private void chargeForLightQueue(PullMessageRequestHeader pull, Reply reply) {
-        String group = pull.consumerGroup();
-        if (PullSysFlag.has(pull.sysFlag(), PullSysFlag.COMMIT_OFFSET)) {
-            groups.charges().committingLight(group, pull.topic(), reply);
-        }
-        if (!GroupConfigs.isOfLightQueues(group)) { // those share their counters
-            topics.find(light.parentOf(pull.topic()))
-                    .ifPresent(parent -> groups.charges().pulling(group, parent, reply));
-        }
-    }
-
     private SubscriptionGroupConfig requireGroup(PullMessageRequestHeader pull, Reply reply) {
         String name = pull.consumerGroup();
-        return light.isLight(pull.topic())
-                ? requireEnabled(name, groups.findForLightQueue(name, reply))
-                : requireGroup(name, reply);
+        return requireEnabled(name, readers.groupOrNull(name, pull.topic(), reply));
     }
 
     private SubscriptionGroupConfig requireGroup(String name, Reply reply) {

@@ -33,7 +33,12 @@ public final class RecordPlaces {
 
     /** Whether an entry of this topic may point to a record that shows another place. */
     public static boolean mayHaveOthers(RecordScanner record, String topic) {
-        return record.isInnerBatch() || LightQueues.isLight(topic);
+        return record.isInnerBatch() || borrowsRecords(topic);
+    }
+
+    /** Whether the queues of this name may hold the records of other topics. */
+    public static boolean borrowsRecords(String topic) {
+        return LightQueues.isLight(topic);
     }
 
     /** What its entries have as the tag hash. */

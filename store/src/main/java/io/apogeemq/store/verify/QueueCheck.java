@@ -8,6 +8,7 @@ import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.dispatch.DispatchRecord;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.queue.RecordPlaces;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,7 +33,6 @@ final class QueueCheck implements DerivedCheck {
     private static final int WINDOW_ENTRIES = 64;
     private static final int SWEEP_ENTRIES = 2048;
     private static final int MAX_RANGES = 100_000;
-    private static final String LIGHT_QUEUE = "%LMQ%";
 
     /** A damaged part of the log. */
     private record Range(long from, long to) {}
@@ -336,7 +336,7 @@ final class QueueCheck implements DerivedCheck {
      * a batch record has several entries.
      */
     private boolean mayShareRecords() {
-        return swept.topic().startsWith(LIGHT_QUEUE) || batchTopics.contains(swept.topic());
+        return RecordPlaces.borrowsRecords(swept.topic()) || batchTopics.contains(swept.topic());
     }
 
     private boolean isDamaged(long physicalOffset) {
