@@ -3,6 +3,7 @@ package io.apogeemq.broker.retry;
 import static io.apogeemq.common.access.Action.SUB;
 
 import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.config.DelayKeys;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.ConsumerGroup;
@@ -179,8 +180,7 @@ public final class SendBackProcessor implements RequestProcessor {
                             message.reconsumeTimes(),
                             asked.delayLevel(),
                             asked.maxReconsumeTimes());
-            Optional<Copy> retry =
-                    isDead ? Optional.empty() : retry(message, group, asked.delayLevel());
+            Optional<Copy> retry = isDead ? Optional.empty() : retry(message, group, asked);
             TopicConfig target =
                     retry.isEmpty() ? Returns.deadLetterTopic(group) : Returns.retryTopic(group);
             if (topics.find(target.topicName()).isEmpty()) {
@@ -286,11 +286,13 @@ public final class SendBackProcessor implements RequestProcessor {
      * they can't name the message's topic: the listener would take it for another kind of message.
      */
     private Optional<Copy> retry(
-            SourceRecord message, SubscriptionGroupConfig group, int askedLevel) {
+            SourceRecord message,
+            SubscriptionGroupConfig group,
+            ConsumerSendMsgBackRequestHeader asked) {
         String topic = GroupName.retryTopic(group.groupName());
         int queueId = ThreadLocalRandom.current().nextInt(group.retryQueueNums());
         Copy later =
-                delayed(message, group, askedLevel)
+                delayed(message, group, asked)
                         .with(PropertyKeys.REAL_TOPIC, topic)
                         .with(PropertyKeys.REAL_QUEUE_ID, Integer.toString(queueId))
                         .trimmed();
@@ -298,14 +300,25 @@ public final class SendBackProcessor implements RequestProcessor {
                 .filter(Copy::fits);
     }
 
-    private Copy delayed(SourceRecord message, SubscriptionGroupConfig group, int askedLevel) {
-        OptionalLong delay = rules.delayMillis(group, message.reconsumeTimes(), askedLevel);
+    private Copy delayed(
+            SourceRecord message,
+            SubscriptionGroupConfig group,
+            ConsumerSendMsgBackRequestHeader asked) {
+        OptionalLong delay =
+                asked.delayMillis() >= 0
+                        ? OptionalLong.of(
+                                Math.min(
+                                        asked.delayMillis(),
+                                        live.values()
+                                                .duration(DelayKeys.TIMER_MAX_DELAY)
+                                                .toMillis()))
+                        : rules.delayMillis(group, message.reconsumeTimes(), asked.delayLevel());
         if (delay.isPresent()) {
             long due = clock.millis() + delay.getAsLong();
             return returned(message, TopicName.TIMER_WHEEL, 0)
                     .with(PropertyKeys.TIMER_OUT_MS, Long.toString(due));
         }
-        int level = rules.level(message.reconsumeTimes(), askedLevel);
+        int level = rules.level(message.reconsumeTimes(), asked.delayLevel());
         return returned(message, TopicName.SCHEDULE, level - 1)
                 .with(PropertyKeys.DELAY, Integer.toString(level));
     }

@@ -1,6 +1,7 @@
 package io.apogeemq.client.admin;
 
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.connection.Durations;
 import io.apogeemq.client.connection.NameServers;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientException;
@@ -41,7 +42,7 @@ final class AdminCalls {
     AdminCalls(ClientConnections connections, Duration timeout, boolean hasNameServers) {
         this.hasNameServers = hasNameServers;
         this.connections = connections;
-        this.timeout = timeout;
+        this.timeout = Durations.bounded(timeout);
     }
 
     AdminCalls withTimeout(Duration other) {

@@ -533,7 +533,7 @@ public final class ClientConnections implements AutoCloseable {
             if (value.isZero() || value.isNegative()) {
                 throw new ClientConfigException(setting + " '" + value + "' must be positive");
             }
-            return value;
+            return Durations.bounded(value);
         }
     }
 }

@@ -34,7 +34,7 @@ public final class QueueCalls {
         Optional<BrokerData> broker =
                 connections
                         .routes()
-                        .cachedForSending(queue.topic())
+                        .cachedForSending(connections.routes().topicLeadingTo(queue))
                         .flatMap(route -> route.broker(queue.brokerName()));
         if (broker.isEmpty()) {
             return Optional.empty();

@@ -7,6 +7,8 @@ import io.apogeemq.client.error.NameServersUnreachableException;
 import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.common.topic.LightQueueName;
+import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -205,6 +207,26 @@ public final class RouteCache {
     /** A broker group of any known route. */
     public Optional<BrokerData> broker(String brokerName) {
         return Optional.ofNullable(brokers().get(brokerName));
+    }
+
+    /**
+     * The topic whose route leads to a queue. A light queue has no route, so another topic of its broker serves: the parent in
+     * its name, one that is known already, or the one that is named after the broker.
+     */
+    public String topicLeadingTo(MessageQueue queue) {
+        if (!LightQueueName.isLight(queue.topic())) {
+            return queue.topic();
+        }
+        String parent = LightQueueName.parentIn(queue.topic());
+        if (!parent.isEmpty()) {
+            return parent;
+        }
+        for (TopicRoute route : routes.values()) {
+            if (route.brokers().containsKey(queue.brokerName())) {
+                return route.topic();
+            }
+        }
+        return queue.brokerName();
     }
 
     /** Topics whose routes are refreshed. */

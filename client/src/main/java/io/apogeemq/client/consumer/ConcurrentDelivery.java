@@ -168,7 +168,7 @@ final class ConcurrentDelivery implements Delivery {
         } else if (result == ConsumeResult.DEAD_LETTER) {
             queue.messages().finish(messages);
         } else {
-            deliverAgain(queue, messages, failures + 1);
+            deliverAgain(queue, messages, result, failures + 1);
         }
     }
 
@@ -181,18 +181,20 @@ final class ConcurrentDelivery implements Delivery {
         if (queue.messages().isDropped()) {
             return; // another member gets it
         }
-        brokers.send(queue, message, retries.levelFor(result))
+        brokers.send(queue, message, retries.levelFor(result), result.delay())
                 .thenAccept(
                         isSent -> {
                             if (!isSent) {
-                                deliverAgain(queue, List.of(message), failures + 1);
+                                deliverAgain(queue, List.of(message), result, failures + 1);
                             }
                         });
     }
 
-    private void deliverAgain(HeldQueue queue, List<MessageExt> failed, int failures) {
+    private void deliverAgain(
+            HeldQueue queue, List<MessageExt> failed, ConsumeResult result, int failures) {
         Consumer<Worker> task = worker -> queue.messages().finish(worker.consume(failed, failures));
-        timer.after(timings.redeliveryDelay(failures), () -> work(queue, task));
+        timer.after(
+                result.delay().orElse(timings.redeliveryDelay(failures)), () -> work(queue, task));
     }
 
     /** A call of the listener. */

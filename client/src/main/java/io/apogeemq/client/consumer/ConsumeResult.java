@@ -1,7 +1,10 @@
 package io.apogeemq.client.consumer;
 
+import io.apogeemq.client.connection.Durations;
 import io.apogeemq.client.error.ClientConfigException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A listener's result.
@@ -23,13 +26,20 @@ public final class ConsumeResult {
      */
     public static final ConsumeResult DEAD_LETTER = new ConsumeResult("DEAD_LETTER", -1, 0);
 
+    private static final Duration MAX_DELAY = Duration.ofDays(7); // the longest lease of a broker
     private static final int MAX_LEVEL = 1000; // brokers lower it to their last one
 
     private final String name;
     private final int delayLevel;
     private final int consumed;
+    private final Optional<Duration> delay;
 
     private ConsumeResult(String name, int delayLevel, int consumed) {
+        this(name, delayLevel, consumed, Optional.empty());
+    }
+
+    private ConsumeResult(String name, int delayLevel, int consumed, Optional<Duration> delay) {
+        this.delay = delay;
         this.name = name;
         this.delayLevel = delayLevel;
         this.consumed = consumed;
@@ -57,6 +67,19 @@ public final class ConsumeResult {
                     "delay level '" + delayLevel + "' of a retry must be 1 to " + MAX_LEVEL);
         }
         return new ConsumeResult("RETRY_AT_LEVEL_" + delayLevel, delayLevel, 0);
+    }
+
+    /**
+     * The messages must be delivered again after this time, at most seven days. It counts as an attempt. With an orderly
+     * listener, the messages behind them wait too.
+     *
+     * <p>A consumer that pulls, and is neither orderly nor broadcasting, leaves the waiting to the broker. Ours waits at most
+     * {@code timerMaxDelaySec}. Apache's takes the next longer default delay level, at most two hours.
+     */
+    public static ConsumeResult retryAfter(Duration delay) {
+        Duration wait = Durations.min(Durations.bounded(delay), MAX_DELAY);
+        return new ConsumeResult(
+                "RETRY_AFTER_" + wait, RetrySettings.levelOfAtLeast(wait), 0, Optional.of(wait));
     }
 
     /**
@@ -104,6 +127,10 @@ public final class ConsumeResult {
     /** 0 unless the listener has chosen a level; negative for a dead letter. */
     int delayLevel() {
         return delayLevel;
+    }
+
+    Optional<Duration> delay() {
+        return delay;
     }
 
     @Override

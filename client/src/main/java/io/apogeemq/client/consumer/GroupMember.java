@@ -6,6 +6,7 @@ import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.ConsumerMember;
 import io.apogeemq.client.connection.QueueCalls;
 import io.apogeemq.client.connection.Registration;
+import io.apogeemq.client.connection.RouteCache;
 import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.ClientException;
@@ -19,6 +20,7 @@ import io.apogeemq.client.rebalance.Rebalancer;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.MessageModel;
+import io.apogeemq.common.topic.MessageQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -250,6 +252,11 @@ final class GroupMember {
 
     boolean isClosed() {
         return closed.get();
+    }
+
+    void awaitRoute(MessageQueue queue) {
+        RouteCache routes = connections.routes();
+        await(routes.route(routes.topicLeadingTo(queue)), "route of " + queue);
     }
 
     /** Waits for a call of the application; fails with a {@link ClientException}. */

@@ -3,10 +3,13 @@ package io.apogeemq.client.consumer;
 import io.apogeemq.client.connection.QueueCalls;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.group.GroupHeader;
+import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.lite.LiteReceiptHeader;
 import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeRequestHeader;
@@ -48,7 +51,18 @@ final class Lease {
         this.holder = holder;
         this.liteTopic = liteTopic;
         this.queue = new MessageQueue(topic, first.brokerName(), first.queueId());
-        this.message = popped.message();
+        String storedTopic =
+                liteTopic.isEmpty()
+                        ? first.mark().storedTopic(holder.group(), topic)
+                        : LightQueueName.ofChannel(topic, liteTopic);
+        this.message =
+                popped.message()
+                        .withQueueOffset(
+                                first
+                                        .queueOffset()) // the record of a lite topic has that of
+                                                        // the parent
+                        .receivedFrom(
+                                new MessageQueue(storedTopic, first.brokerName(), first.queueId()));
         this.holdsQueue = first.isOrderly();
         this.receipt = CompletableFuture.completedFuture(first);
         this.endNanos = endNanos;
@@ -63,11 +77,11 @@ final class Lease {
         return holdsQueue;
     }
 
-    /** As stored: the body may be compressed. */
     String liteTopic() {
         return liteTopic;
     }
 
+    /** The body may be compressed. */
     MessageExt message() {
         return message;
     }
@@ -98,6 +112,20 @@ final class Lease {
                 current ->
                         ChangeInvisibleTimeRequestHeader.givingBack(
                                 holder.group(), queue.topic(), current));
+    }
+
+    /** Asks for the group's {@code retryMaxTimes}. */
+    CompletableFuture<Integer> retryLimit() {
+        return holder.calls()
+                .ask(
+                        queue,
+                        "lookup of the group's retryMaxTimes",
+                        RemotingCommand.request(
+                                RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG,
+                                new GroupHeader(holder.group())),
+                        answer ->
+                                SubscriptionGroupConfigJson.fromJson(answer.orRefused().bodyBytes())
+                                        .retryMaxTimes());
     }
 
     /** Has the message copied to the group's dead letters, and then acknowledges it. */

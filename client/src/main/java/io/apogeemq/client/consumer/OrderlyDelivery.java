@@ -3,6 +3,7 @@ package io.apogeemq.client.consumer;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.connection.ClientTimer;
+import io.apogeemq.client.connection.Durations;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageExt;
 import java.time.Duration;
@@ -124,7 +125,7 @@ final class OrderlyDelivery implements Delivery {
 
     private void onFailure(HeldQueue queue, List<MessageExt> batch, ConsumeResult result) {
         if (!retries.isLast(result, queue.failures())) {
-            repeat(queue, batch.size());
+            repeat(queue, batch.size(), retries.suspendTime(result));
         } else if (sendBack.isEmpty()) {
             queue.messages().finish(batch);
             goOnBehindFailure(queue);
@@ -134,17 +135,22 @@ final class OrderlyDelivery implements Delivery {
     }
 
     /** Delivers the first messages of the queue again, after a delay. */
-    private void repeat(HeldQueue queue, int messages) {
+    private void repeat(HeldQueue queue, int messages, Duration delay) {
         queue.noteFailure(messages);
         queue.messages().takeBack();
-        later(queue, retries.suspendTime());
+        later(queue, delay);
     }
 
     /** Keeps the turn until brokers have answered. */
     private void makeDeadLetters(SendBack brokers, HeldQueue queue, List<MessageExt> batch) {
         List<CompletableFuture<Boolean>> sent = new ArrayList<>();
         for (MessageExt message : batch) {
-            sent.add(brokers.send(queue, message, ConsumeResult.DEAD_LETTER.delayLevel()));
+            sent.add(
+                    brokers.send(
+                            queue,
+                            message,
+                            ConsumeResult.DEAD_LETTER.delayLevel(),
+                            Optional.empty()));
         }
         CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
                 .thenRun(
@@ -153,7 +159,7 @@ final class OrderlyDelivery implements Delivery {
                             if (left == 0) {
                                 goOnBehindFailure(queue);
                             } else {
-                                repeat(queue, left);
+                                repeat(queue, left, retries.suspendTime());
                             }
                         });
     }
@@ -172,7 +178,13 @@ final class OrderlyDelivery implements Delivery {
         }
     }
 
+    /** Waits in steps, so that a long delay does not hold up a rebalance or a reset. */
     private void later(HeldQueue queue, Duration delay) {
-        timer.after(delay, () -> threads.execute(() -> goOn(queue)));
+        if (delay.isZero() || queue.isRetired()) {
+            threads.execute(() -> goOn(queue));
+        } else {
+            Duration step = Durations.min(delay, timings.pullRetryDelay());
+            timer.after(step, () -> later(queue, delay.minus(step)));
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.apogeemq.client.consumer;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.client.connection.Durations;
 import io.apogeemq.common.message.MessageExt;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ final class PolledDelivery implements Delivery {
 
     /** Returns up to this many messages, queue by queue; none after the timeout or if closed. */
     List<MessageExt> poll(int most, Duration timeout) throws InterruptedException {
-        long end = System.nanoTime() + timeout.toNanos();
+        long end = System.nanoTime() + Durations.bounded(timeout).toNanos();
         List<MessageExt> polled = new ArrayList<>();
         while (polled.isEmpty()) {
             Optional<HeldQueue> next =

@@ -285,14 +285,34 @@ final class PopDelivery {
         }
 
         private void onFailure(List<Lease> batch, ConsumeResult result) {
-            if (!style.isOrderly()) {
+            // A key waits at the broker, if the listener has chosen the time: it may be long.
+            if (!style.isOrderly() || (!holdsQueue && result.delay().isPresent())) {
                 remove(batch.size()).forEach(lease -> retry(lease, result));
-            } else if (config.retries()
-                    .isLast(result, batch.get(0).message().reconsumeTimes() + failures)) {
-                makeDeadLetters(batch);
-            } else {
-                repeat(batch.size());
+                return;
             }
+            track(
+                    isLast(batch.get(0), result)
+                            .handle(
+                                    (isLast, unknown) -> {
+                                        if (unknown == null && isLast) {
+                                            makeDeadLetters(batch);
+                                        } else {
+                                            repeat(
+                                                    batch.size(),
+                                                    config.retries().suspendTime(result));
+                                        }
+                                        return null;
+                                    }));
+        }
+
+        /** The broker does not see the attempts that are made here, so the group's limit for lite topics and keys is applied here too. */
+        private CompletableFuture<Boolean> isLast(Lease first, ConsumeResult result) {
+            int earlier = first.message().reconsumeTimes() + failures;
+            boolean isLast = config.retries().isLast(result, earlier);
+            boolean isWholeQueue = holdsQueue && first.liteTopic().isEmpty();
+            return isLast || isWholeQueue
+                    ? CompletableFuture.completedFuture(isLast)
+                    : first.retryLimit().thenApply(limit -> earlier >= limit);
         }
 
         /** One after the other; if no broker takes one, the queue waits. */
@@ -309,7 +329,7 @@ final class PopDelivery {
                             .whenComplete(
                                     (done, failure) -> {
                                         if (failure != null) {
-                                            repeat(batch.size());
+                                            repeat(batch.size(), config.retries().suspendTime());
                                         } else {
                                             remove(1);
                                             makeDeadLetters(batch.subList(1, batch.size()));
@@ -317,10 +337,10 @@ final class PopDelivery {
                                     }));
         }
 
-        private void repeat(int messages) {
+        private void repeat(int messages, Duration delay) {
             failures++;
             failed = messages;
-            connections.timer().after(config.retries().suspendTime(), this::schedule);
+            connections.timer().after(delay, this::schedule);
         }
 
         /** Renews the leases, or ends a run that takes too long. */

@@ -3,6 +3,7 @@ package io.apogeemq.client.consumer;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.group.ConsumeFrom;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Common settings of a consumer's pops.
@@ -23,7 +24,7 @@ record PopStyle(Duration invisibleTime, boolean isOrderly, ConsumeFrom consumeFr
     PopStyle {
         PushConsumerConfig.require(
                 "invisibleTime in ms",
-                invisibleTime.toMillis(),
+                TimeUnit.MILLISECONDS.convert(invisibleTime),
                 MIN_INVISIBLE_TIME.toMillis(),
                 MAX_INVISIBLE_TIME.toMillis());
         if (consumeFrom == ConsumeFrom.CONSUME_FROM_TIMESTAMP) {

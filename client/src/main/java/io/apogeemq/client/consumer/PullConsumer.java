@@ -158,8 +158,8 @@ public final class PullConsumer implements AutoCloseable {
             giveUpOthers(share);
             List<MessageQueue> missing = member.queues().missing(share);
             for (MessageQueue queue : missing) {
-                member.await(connections.routes().route(queue.topic()), "route of " + queue);
-                member.requireAccepted(queue.topic(), filter);
+                member.awaitRoute(queue);
+                member.requireAccepted(connections.routes().topicLeadingTo(queue), filter);
                 subscriptions.assign(queue.topic(), filter);
             }
             List<HeldQueue> taken = member.queues().takeNow(missing);
@@ -224,7 +224,7 @@ public final class PullConsumer implements AutoCloseable {
     /** The offset of the first message stored at this moment or later; the queue need not be held. */
     public long offsetAt(MessageQueue queue, Instant moment) {
         requireOpen();
-        member.await(connections.routes().route(queue.topic()), "route of " + queue);
+        member.awaitRoute(queue);
         return member.await(
                 queueOffsets.atTime(queue, moment.toEpochMilli()),
                 "offset at " + moment + " of " + queue);
@@ -233,7 +233,7 @@ public final class PullConsumer implements AutoCloseable {
     /** The group's committed offset; empty if there is none. */
     public Optional<Long> committed(MessageQueue queue) {
         requireOpen();
-        member.await(connections.routes().route(queue.topic()), "route of " + queue);
+        member.awaitRoute(queue);
         long offset = member.await(offsets.stored(queue), "committed offset of " + queue);
         return offset == ConsumeOffsets.NONE ? Optional.empty() : Optional.of(offset);
     }

@@ -5,9 +5,14 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.client.compress.UnpackedMessages;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.QueueCalls;
+import io.apogeemq.client.error.ClientException;
+import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.message.TagExpression;
+import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -258,6 +263,9 @@ final class PullLoop {
         if (!isOurs && UnpackedMessages.hasBatch(records)) {
             held.noteForeignBatches();
         }
+        if (LightQueueName.isLight(queue.topic())) {
+            records.replaceAll(this::inLightQueue);
+        }
         long before = held.messages().pulledTo();
         UnpackedMessages pulled = UnpackedMessages.of(records, before, header.nextBeginOffset());
         List<MessageExt> wanted = wanted(pulled.messages());
@@ -311,17 +319,32 @@ final class PullLoop {
         }
     }
 
+    /** The record has the offset in the parent, and names those in its light queues. */
+    private MessageExt inLightQueue(MessageExt record) {
+        MessageProperties properties = record.properties();
+        int index =
+                List.of(properties.getOr(PropertyKeys.INNER_MULTI_DISPATCH, "").split(",", -1))
+                        .indexOf(queue.topic());
+        String[] offsets =
+                properties.getOr(PropertyKeys.INNER_MULTI_QUEUE_OFFSET, "").split(",", -1);
+        if (index < 0 || index >= offsets.length) {
+            throw new ClientException(
+                    ErrorCategory.FAULT,
+                    "message '" + record.msgId() + "' names no offset in " + queue);
+        }
+        return record.withQueueOffset(Long.parseLong(offsets[index]));
+    }
+
     /** The broker only compares hashes, which may collide, and does not look into packed batches. */
     private List<MessageExt> wanted(List<MessageExt> pulled) {
         TagExpression tags = filter.tagExpression();
-        if (tags.matchesAll()) {
-            return pulled;
-        }
+
         List<MessageExt> wanted = new ArrayList<>(pulled.size());
         for (MessageExt message : pulled) {
-            Optional<String> tag = message.tags();
-            if (message.isPacked() || (tag.isPresent() && tags.matchesTag(tag.get()))) {
-                wanted.add(message);
+            if (tags.matchesAll()
+                    || message.isPacked()
+                    || message.tags().filter(tags::matchesTag).isPresent()) {
+                wanted.add(message.receivedFrom(queue));
             }
         }
         return wanted;
@@ -358,7 +381,8 @@ final class PullLoop {
         }
         wantedBrokerId = BrokerData.MASTER_ID;
         report(failure.toString());
-        connections.routes().refresh(queue.topic()); // the broker's address may have changed
+        // The broker's address may have changed.
+        connections.routes().refresh(connections.routes().topicLeadingTo(queue));
         again(timings.pullRetryDelay());
     }
 

@@ -459,7 +459,7 @@ public final class PushConsumer implements AutoCloseable {
         /**
          * Maximum redeliveries of a message before it goes to the dead-letter topic {@code
          * %DLQ%group}. Unless set, the group's {@code retryMaxTimes} at the broker, 16 by default;
-         * for orderly listeners no limit.
+         * for listeners that keep the order of whole queues, no limit.
          */
         public Builder maxRetries(int count) {
             PushConsumerConfig.require("maxRetries", count, 0, Integer.MAX_VALUE - 1);

@@ -9,6 +9,7 @@ import io.apogeemq.common.topic.TopicName;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The validated settings of a push consumer.
@@ -59,7 +60,11 @@ record PushConsumerConfig(
                             + group
                             + "' can't pop, which gives each message to one member; leave out pop()");
         }
-        require("closeTimeout in ms", closeTimeout.toMillis(), 0, Integer.MAX_VALUE);
+        require(
+                "closeTimeout in ms",
+                TimeUnit.MILLISECONDS.convert(closeTimeout),
+                0,
+                Integer.MAX_VALUE);
     }
 
     static void requireGroup(String group) {

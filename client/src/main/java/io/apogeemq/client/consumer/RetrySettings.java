@@ -1,6 +1,7 @@
 package io.apogeemq.client.consumer;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * What happens to messages that a listener fails on.
@@ -30,11 +31,29 @@ record RetrySettings(
     RetrySettings {
         PushConsumerConfig.require(
                 "suspendTime in ms",
-                suspendTime.toMillis(),
+                TimeUnit.MILLISECONDS.convert(suspendTime),
                 MIN_SUSPEND_MILLIS,
                 MAX_SUSPEND_MILLIS);
         PushConsumerConfig.require(
-                "consumeTimeout in ms", consumeTimeout.toMillis(), 1, Integer.MAX_VALUE);
+                "consumeTimeout in ms",
+                TimeUnit.MILLISECONDS.convert(consumeTimeout),
+                1,
+                Integer.MAX_VALUE);
+    }
+
+    /** The first default level that waits so long, or else the last. */
+    static int levelOfAtLeast(Duration delay) {
+        int level = 1;
+        while (level < LEVEL_SECONDS.length
+                && Duration.ofSeconds(LEVEL_SECONDS[level - 1]).compareTo(delay) < 0) {
+            level++;
+        }
+        return level;
+    }
+
+    /** How long an orderly listener waits for the messages that it has failed on. */
+    Duration suspendTime(ConsumeResult result) {
+        return result.delay().orElse(suspendTime);
     }
 
     /** The delay level for a failed message: the listener's choice, else the consumer's. */
@@ -50,6 +69,9 @@ record RetrySettings(
 
     /** How long a popped message stays invisible that has failed after so many earlier deliveries. */
     Duration popDelay(ConsumeResult result, int earlier) {
+        if (result.delay().isPresent()) {
+            return result.delay().get();
+        }
         long level =
                 levelFor(result) > 0 ? levelFor(result) : (long) FIRST_LEVEL + Math.max(0, earlier);
         return Duration.ofSeconds(LEVEL_SECONDS[(int) Math.min(level, LEVEL_SECONDS.length) - 1]);

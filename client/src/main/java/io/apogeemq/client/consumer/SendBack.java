@@ -72,14 +72,16 @@ final class SendBack {
      * Returns a message of the queue, and marks it as finished there when a broker has it.
      *
      * @param delayLevel of the redelivery; 0: growing with each, negative: none, a dead letter
+     * @param delay replaces the time of the level, at our brokers
      * @return false if no broker took it, so that it must be delivered again from here
      */
-    CompletableFuture<Boolean> send(HeldQueue queue, MessageExt message, int delayLevel) {
+    CompletableFuture<Boolean> send(
+            HeldQueue queue, MessageExt message, int delayLevel, Optional<Duration> delay) {
         if (!free.tryAcquire()) { // closed
             return CompletableFuture.completedFuture(false);
         }
         return CompletableFuture.completedFuture(message)
-                .thenCompose(failed -> copyAtBroker(queue, failed, delayLevel))
+                .thenCompose(failed -> copyAtBroker(queue, failed, delayLevel, delay))
                 .exceptionallyCompose(refusal -> sendCopy(message, delayLevel))
                 .handle((done, failure) -> settle(queue, message, failure));
     }
@@ -129,7 +131,7 @@ final class SendBack {
     }
 
     private CompletableFuture<Void> copyAtBroker(
-            HeldQueue queue, MessageExt message, int delayLevel) {
+            HeldQueue queue, MessageExt message, int delayLevel, Optional<Duration> delay) {
         if (queue.hasForeignBatches()) { // it would return the whole batch, or read between records
             return CompletableFuture.failedFuture(
                     new InvalidMessageException("it is part of a packed batch"));
@@ -144,7 +146,9 @@ final class SendBack {
                                 message.msgId(),
                                 originalTopic(message),
                                 false,
-                                maxRetries));
+                                maxRetries,
+                                delay.map(Duration::toMillis)
+                                        .orElse(ConsumerSendMsgBackRequestHeader.BY_LEVEL)));
         return calls.ask(
                 queue.queue(),
                 "return of a failed message",

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.compress.BodyCodec;
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.connection.Durations;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.ClientConfigException;
@@ -116,7 +117,7 @@ public final class SimpleConsumer implements AutoCloseable {
         PushConsumerConfig.require("maxMessages", maxMessages, 1, PopStyle.MAX_MESSAGES);
         requireOpen();
         long began = System.nanoTime();
-        long timeoutNanos = TimeUnit.NANOSECONDS.convert(timeout);
+        long timeoutNanos = Durations.bounded(timeout).toNanos();
         List<Lease> leases = List.of();
         long left = timeoutNanos;
         do {
@@ -167,7 +168,7 @@ public final class SimpleConsumer implements AutoCloseable {
     public CompletableFuture<Void> extendAsync(LeasedMessage message, Duration invisibleTime) {
         PushConsumerConfig.require(
                 "invisibleTime in ms",
-                invisibleTime.toMillis(),
+                TimeUnit.MILLISECONDS.convert(invisibleTime),
                 0,
                 PopStyle.MAX_INVISIBLE_TIME.toMillis());
         requireOpen();

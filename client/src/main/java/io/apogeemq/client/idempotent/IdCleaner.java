@@ -69,7 +69,7 @@ final class IdCleaner implements AutoCloseable {
     }
 
     void clean() throws SQLException {
-        long oldestKeptMillis = clock.millis() - retention.toMillis();
+        long oldestKeptMillis = clock.millis() - TimeUnit.MILLISECONDS.convert(retention);
         int found = ROWS_PER_TRANSACTION;
         while (found == ROWS_PER_TRANSACTION && closed.getCount() > 0) {
             try (Transaction transaction = Transaction.begin(database)) {

@@ -3,6 +3,7 @@ package io.apogeemq.client.producer;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.connection.Durations;
 import io.apogeemq.client.connection.Registration;
 import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.error.BrokerRefusedException;
@@ -471,7 +472,9 @@ public final class Producer implements AutoCloseable {
 
     static <T> T await(Future<T> future, String what, Duration timeout) {
         try {
-            return future.get(timeout.toMillis() + WAIT_MARGIN_MILLIS, TimeUnit.MILLISECONDS);
+            return future.get(
+                    Durations.bounded(timeout).toMillis() + WAIT_MARGIN_MILLIS,
+                    TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw toThrow(e.getCause(), what);
         } catch (TimeoutException e) {

@@ -4,6 +4,7 @@ import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.group.GroupName;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The validated settings of a producer.
@@ -40,13 +41,17 @@ record ProducerConfig(
             throw new ClientConfigException(
                     "producer group '" + group + "' is reserved; give the group a name of its own");
         }
-        require("sendTimeout in ms", sendTimeout.toMillis(), 1, Integer.MAX_VALUE);
+        require(
+                "sendTimeout in ms",
+                TimeUnit.MILLISECONDS.convert(sendTimeout),
+                1,
+                Integer.MAX_VALUE);
         require("retries", maxRetries, 0, 16);
         require("maxMessageSize", maxMessageBytes, 1, 1 << 30);
         require("compressAboveBytes", compression.aboveBytes(), 0, Integer.MAX_VALUE);
         require("maxInFlight messages", maxInFlightMessages, 1, 1 << 24);
         require("maxInFlight bytes", maxInFlightBytes, 1, 1L << 40);
-        require("linger in ms", linger.toMillis(), 0, sendTimeout.toMillis());
+        require("linger in ms", TimeUnit.MILLISECONDS.convert(linger), 0, sendTimeout.toMillis());
         require("maxBatch messages", maxBatchMessages, 1, 1 << 16);
         require("maxBatch bytes", maxBatchBytes, 1, 1 << 30);
     }

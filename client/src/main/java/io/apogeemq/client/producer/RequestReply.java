@@ -1,6 +1,7 @@
 package io.apogeemq.client.producer;
 
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.connection.Durations;
 import io.apogeemq.client.connection.Registration;
 import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.error.ClientClosedException;
@@ -74,7 +75,8 @@ final class RequestReply {
     }
 
     /** Sends a request. The future completes with the reply, or fails after the timeout. */
-    CompletableFuture<Message> request(Message message, Duration timeout) {
+    CompletableFuture<Message> request(Message message, Duration wanted) {
+        Duration timeout = Durations.bounded(wanted);
         int bytes = message.body().length;
         if (!waiting.tryTake(bytes)) {
             return CompletableFuture.failedFuture(waiting.busy());

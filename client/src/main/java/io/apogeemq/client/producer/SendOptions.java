@@ -2,6 +2,7 @@ package io.apogeemq.client.producer;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.client.connection.Durations;
 import io.apogeemq.client.error.ClientConfigException;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,6 +27,7 @@ public record SendOptions(Optional<Duration> timeout, Optional<QueueSelector> se
             throw new ClientConfigException(
                     "timeout '" + timeout.get() + "' of a send must be positive");
         }
+        timeout = timeout.map(Durations::bounded);
     }
 
     Duration timeoutOr(Duration usual) {

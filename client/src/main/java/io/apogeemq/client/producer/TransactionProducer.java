@@ -2,6 +2,7 @@ package io.apogeemq.client.producer;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.client.connection.Durations;
 import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.ClientException;
@@ -197,7 +198,7 @@ public final class TransactionProducer implements AutoCloseable {
 
         /** Maximum wait for running transactions on close; 30 seconds. */
         public Builder closeTimeout(Duration timeout) {
-            closeTimeout = requireNonNull(timeout, "timeout");
+            closeTimeout = Durations.bounded(requireNonNull(timeout, "timeout"));
             return this;
         }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A message to be sent.
@@ -224,7 +225,7 @@ public final class Message {
 
         /** Delays delivery from the time the broker receives the message; replaces other delays. */
         public Builder deliverAfter(Duration delay) {
-            return delay(PropertyKeys.TIMER_DELAY_MS, delay.toMillis());
+            return delay(PropertyKeys.TIMER_DELAY_MS, TimeUnit.MILLISECONDS.convert(delay));
         }
 
         /** Delivers at this time, at once if it is over; replaces other delays. */

@@ -2,6 +2,7 @@ package io.apogeemq.common.message;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
@@ -73,6 +74,19 @@ public record MessageExt(
         return TopicName.PARKING.contains(topic)
                 ? properties.getOr(PropertyKeys.REAL_TOPIC, topic)
                 : topic;
+    }
+
+    /**
+     * The queue that a consumer has got it from, in which {@link #queueOffset} counts. That may be a light queue, or one of
+     * a retry topic. Empty for a message that was looked up.
+     */
+    public Optional<MessageQueue> queue() {
+        return Optional.ofNullable(properties.queueOrNull());
+    }
+
+    /** A copy that knows its {@link #queue}. */
+    public MessageExt receivedFrom(MessageQueue queue) {
+        return with(topic, queueId, sysFlag, body, properties.from(queue), reconsumeTimes);
     }
 
     /** See {@link Message.Builder#messageGroup}. */
@@ -213,7 +227,8 @@ public record MessageExt(
     }
 
     public MessageExt withProperties(MessageProperties newProperties) {
-        return with(topic, queueId, sysFlag, body, newProperties, reconsumeTimes);
+        MessageProperties located = queue().map(newProperties::from).orElse(newProperties);
+        return with(topic, queueId, sysFlag, body, located, reconsumeTimes);
     }
 
     /** A copy with this number of earlier deliveries. */

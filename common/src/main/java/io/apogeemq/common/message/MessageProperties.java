@@ -2,6 +2,7 @@ package io.apogeemq.common.message;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.common.topic.MessageQueue;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collections;
@@ -43,18 +44,21 @@ public final class MessageProperties {
     private final byte[] text; // null: not needed
 
     private final byte[] addedText; // follows the text; null unless that is of a packed batch
+
+    /** Where a consumer has got the message, or null. It is no entry; it is here because {@link MessageExt} keeps its components. */
+    private final MessageQueue queue;
+
     private volatile String[] parsed; // null until needed
 
     private MessageProperties(String[] entries) {
-        this.given = entries;
-        this.text = null;
-        this.addedText = null;
+        this(entries, null, null, null);
     }
 
-    private MessageProperties(byte[] text, byte[] addedText) {
-        this.given = null;
+    private MessageProperties(String[] given, byte[] text, byte[] addedText, MessageQueue queue) {
+        this.given = given;
         this.text = text;
         this.addedText = addedText;
+        this.queue = queue;
     }
 
     public static MessageProperties of(Map<String, String> values) {
@@ -102,12 +106,21 @@ public final class MessageProperties {
      * @param bytes not copied, and must not be modified
      */
     static MessageProperties parseLater(byte[] bytes) {
-        return bytes.length == 0 ? EMPTY : new MessageProperties(bytes, null);
+        return bytes.length == 0 ? EMPTY : new MessageProperties(null, bytes, null, null);
     }
 
     /** The same for a message of a packed batch: what {@link BatchProperties} keeps, then what is added. */
     static MessageProperties parseLater(byte[] bytes, byte[] added) {
-        return new MessageProperties(bytes, added);
+        return new MessageProperties(null, bytes, added, null);
+    }
+
+    MessageQueue queueOrNull() {
+        return queue;
+    }
+
+    /** The same entries, of a message from this queue. */
+    MessageProperties from(MessageQueue source) {
+        return new MessageProperties(given != null ? given : parsed, text, addedText, source);
     }
 
     public Optional<String> get(String name) {

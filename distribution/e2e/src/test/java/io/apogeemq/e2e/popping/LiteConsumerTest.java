@@ -10,6 +10,7 @@ import com.google.common.hash.Hashing;
 import io.apogeemq.client.admin.LiteTopicList;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.LeasedMessage;
+import io.apogeemq.client.consumer.PullConsumer;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.error.BrokerRefusedException;
@@ -18,6 +19,9 @@ import io.apogeemq.client.error.InvalidMessageException;
 import io.apogeemq.client.examples.LiteExample;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.protocol.lite.ListLiteTopicsHeader;
 import io.apogeemq.remoting.protocol.lite.OffsetOption;
@@ -26,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,6 +40,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Our producer, consumers and mqadmin with lite topics, on two masters. */
 class LiteConsumerTest {
@@ -89,6 +96,97 @@ class LiteConsumerTest {
         list(parent, "c", "", 100)
                 .rows()
                 .forEach(it -> assertEquals(0, it.channel().readers().get(0).lag()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theGroupsLimitEndsTheRetriesOfALiteTopicOrAKey(boolean isLite)
+            throws InterruptedException {
+        String topic = isLite ? parent("limitedLite", "") : cluster.topic("limitedKey", 1, 1);
+        cluster.brokers()
+                .admin(
+                        "updateSubGroup",
+                        "-c",
+                        "Cluster",
+                        "-g",
+                        topic,
+                        "-r",
+                        "2",
+                        "--attributes",
+                        isLite ? "+lite.bind.topic=" + topic : "+order=key");
+        for (String body : List.of("bad", "good")) {
+            Message.Builder message = Message.builder(topic).body(body);
+            cluster.producer()
+                    .send((isLite ? message.liteTopic("a") : message.messageGroup("a")).build());
+        }
+        List<String> calls = new CopyOnWriteArrayList<>();
+        PushConsumer.Builder builder =
+                cluster.push(topic)
+                        .suspendTime(Duration.ofMillis(10))
+                        .orderly(
+                                message -> {
+                                    calls.add(body(message));
+                                    return body(message).equals("bad")
+                                            ? ConsumeResult.RETRY_LATER
+                                            : ConsumeResult.SUCCESS;
+                                });
+
+        try (PushConsumer consumer = (isLite ? builder.lite() : builder.pop()).build()) {
+            if (isLite) {
+                consumer.liteTopics().subscribe("a");
+            }
+            Deadline.await(() -> calls.size() >= 4, calls::toString);
+        }
+
+        assertEquals(List.of("bad", "bad", "bad", "good"), calls);
+        try (PullConsumer dead = cluster.pull(topic + "Dead").subscribe("%DLQ%" + topic).build()) {
+            assertEquals("bad", body(dead.poll(Deadline.LONG).get(0)));
+        }
+    }
+
+    @Test
+    void aConsumerResumesBehindTheOffsetOfAMessage() throws InterruptedException {
+        String parent = parent("resumed", "");
+        names(20).forEach(name -> send(parent, name, "moves the parent's offsets"));
+        List.of("first", "second").forEach(body -> send(parent, "a", body));
+        try (SimpleConsumer consumer = cluster.simple(parent).lite().build()) {
+            consumer.liteTopics().subscribe("a");
+            long offset = consumer.receive(1, Deadline.LONG).get(0).message().queueOffset();
+            assertEquals(0, offset);
+
+            consumer.liteTopics().unsubscribe("a");
+            consumer.liteTopics()
+                    .subscribe("a", new OffsetOption(OffsetOption.Type.OFFSET, offset + 1));
+
+            assertEquals("second", take(consumer));
+        }
+    }
+
+    @Test
+    void aPullConsumerReadsALightQueueByItsOwnOffsets() throws InterruptedException {
+        String parent = cluster.topic("lightParent", 1, 1);
+        var queue = new MessageQueue("%LMQ%inbox", "a", 0);
+        cluster.send(parent, 0, 5);
+        try (PullConsumer consumer = cluster.pull("%LMQ%reader").build()) {
+            consumer.assign(List.of(queue));
+            for (long offset = 0; offset < 3; offset++) {
+                cluster.producer()
+                        .send(
+                                Message.builder(parent)
+                                        .body("m" + offset)
+                                        .build()
+                                        .withProperties(
+                                                MessageProperties.EMPTY.with(
+                                                        PropertyKeys.INNER_MULTI_DISPATCH,
+                                                        "%LMQ%other" + offset + ",%LMQ%inbox")));
+                assertEquals(offset, consumer.poll(Deadline.LONG).get(0).queueOffset());
+            }
+            consumer.commit();
+            consumer.seek(queue, 1);
+
+            assertEquals(Optional.of(3L), consumer.committed(queue));
+            assertEquals("m1", body(consumer.poll(Deadline.LONG).get(0)));
+        }
     }
 
     @Test

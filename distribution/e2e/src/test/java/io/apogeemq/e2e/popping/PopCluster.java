@@ -2,6 +2,7 @@ package io.apogeemq.e2e.popping;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.consumer.PullConsumer;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.producer.Producer;
@@ -104,6 +105,14 @@ final class PopCluster implements AutoCloseable {
                 .connections(connect())
                 .group(topic)
                 .subscribe(topic)
+                .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET);
+    }
+
+    /** It has no queues until the test subscribes or assigns. */
+    PullConsumer.Builder pull(String group) {
+        return PullConsumer.builder()
+                .connections(connect())
+                .group(group)
                 .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET);
     }
 

@@ -17,13 +17,36 @@ public record ConsumerSendMsgBackRequestHeader(
         String originMsgId,
         String originTopic,
         boolean unitMode,
-        int maxReconsumeTimes) // -1: the group's limit
+        int maxReconsumeTimes, // -1: the group's limit
+        long delayMillis) // ours: replaces the time of the level
         implements CommandHeader {
+
+    public static final long BY_LEVEL = -1;
 
     public ConsumerSendMsgBackRequestHeader {
         Objects.requireNonNull(group, "group");
         Objects.requireNonNull(originMsgId, "originMsgId");
         Objects.requireNonNull(originTopic, "originTopic");
+    }
+
+    /** With the fields that RocketMQ knows. */
+    public ConsumerSendMsgBackRequestHeader(
+            long offset,
+            String group,
+            int delayLevel,
+            String originMsgId,
+            String originTopic,
+            boolean unitMode,
+            int maxReconsumeTimes) {
+        this(
+                offset,
+                group,
+                delayLevel,
+                originMsgId,
+                originTopic,
+                unitMode,
+                maxReconsumeTimes,
+                BY_LEVEL);
     }
 
     public static ConsumerSendMsgBackRequestHeader read(HeaderFields in) {
@@ -34,7 +57,8 @@ public record ConsumerSendMsgBackRequestHeader(
                 in.stringOr("originMsgId", ""),
                 in.stringOr("originTopic", ""),
                 in.booleanOr("unitMode", false),
-                in.intOr("maxReconsumeTimes", -1));
+                in.intOr("maxReconsumeTimes", -1),
+                in.longOr("delayMillis", BY_LEVEL));
     }
 
     @Override
@@ -46,5 +70,6 @@ public record ConsumerSendMsgBackRequestHeader(
         out.putUnlessEmpty("originTopic", originTopic);
         out.put("unitMode", unitMode);
         out.putUnless("maxReconsumeTimes", maxReconsumeTimes, -1);
+        out.putUnless("delayMillis", delayMillis, BY_LEVEL);
     }
 }
