@@ -157,6 +157,18 @@ class ModuleRulesTest {
     }
 
     @Test
+    void theClientsOptionalLibrariesStayBehindOnePackageThatNobodyNames() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.apogeemq.client.telemetry..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "io.micrometer..", "io.opentelemetry..", "io.apogeemq.client.telemetry..")
+                .check(ours);
+    }
+
+    @Test
     void yamlStaysBehindOnePackage() {
         noClasses()
                 .that()

@@ -1,5 +1,6 @@
 package io.apogeemq.client.connection;
 
+import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.code.RequestCode;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,6 +47,8 @@ public final class HeartbeatLoop {
             new ConcurrentHashMap<>(); // time by address
     private final ConcurrentMap<String, CompletableFuture<Integer>> underWay =
             new ConcurrentHashMap<>(); // latest heartbeat by address
+    private final ConcurrentMap<String, BrokerRefusedException> refusals =
+            new ConcurrentHashMap<>(); // of the latest heartbeat, by address
     private final AtomicBoolean beatsNewSoon = new AtomicBoolean();
 
     HeartbeatLoop(
@@ -76,7 +80,13 @@ public final class HeartbeatLoop {
     public CompletableFuture<Integer> beatNow() {
         List<String> targets = targets();
         lastBeatNanos.keySet().retainAll(targets); // no route contains the others
+        refusals.keySet().retainAll(targets);
         return beat(targets);
+    }
+
+    /** Why a broker has refused the latest heartbeat, or a consumer in it. */
+    public Optional<BrokerRefusedException> refusalOf(String address) {
+        return Optional.ofNullable(refusals.get(address));
     }
 
     /** Schedules heartbeats to new brokers; batches many new routes. */
@@ -183,6 +193,7 @@ public final class HeartbeatLoop {
         String remark = response.remark();
         response.release();
         if (code != ResponseCode.SUCCESS) {
+            refusals.put(address, new BrokerRefusedException("heartbeat", address, code, remark));
             log.warn(
                     "broker refuses the heartbeat, consumers of this client get no messages from it"
                             + " broker={} code={} remark={}",
@@ -196,6 +207,12 @@ public final class HeartbeatLoop {
                     "broker refuses a consumer of this client, which gets no messages from it broker={} remark={}",
                     address,
                     remark);
+            refusals.put(
+                    address,
+                    new BrokerRefusedException(
+                            "subscription", address, ResponseCode.NO_PERMISSION, remark));
+        } else {
+            refusals.remove(address);
         }
         lastBeatNanos.put(address, clock.nanoTime());
         return 1;

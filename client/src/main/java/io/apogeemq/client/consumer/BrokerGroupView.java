@@ -6,6 +6,7 @@ import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.rebalance.GroupView;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -24,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,8 +42,10 @@ final class BrokerGroupView implements GroupView {
 
     private final ClientConnections connections;
     private final String group;
+    private final Health health;
 
-    BrokerGroupView(ClientConnections connections, String group) {
+    BrokerGroupView(ClientConnections connections, String group, Health health) {
+        this.health = health;
         this.connections = requireNonNull(connections, "connections");
         this.group = requireNonNull(group, "group");
     }
@@ -66,7 +70,34 @@ final class BrokerGroupView implements GroupView {
         }
         Set<String> members = new TreeSet<>();
         answers.forEach((broker, answer) -> await(answer, broker).ifPresent(members::addAll));
+        if (members.contains(connections.clientId())
+                || topics.stream().allMatch(TopicName::isRetry)) {
+            health.clear(Health.Part.MEMBERSHIP);
+        } else {
+            explainAbsence(answers);
+        }
         return members;
+    }
+
+    /** Without a refusal or a failure, the heartbeat may just be under way. */
+    private void explainAbsence(Map<String, CompletableFuture<List<String>>> answers) {
+        health.expect(Health.Part.MEMBERSHIP);
+        Stream<Throwable> refusals =
+                answers.keySet().stream()
+                        .flatMap(name -> connections.routes().broker(name).stream())
+                        .flatMap(
+                                broker ->
+                                        connections
+                                                .heartbeats()
+                                                .refusalOf(addressOf(broker))
+                                                .stream());
+        Stream<Throwable> failures =
+                answers.values().stream()
+                        .filter(CompletableFuture::isCompletedExceptionally)
+                        .map(answer -> answer.handle((none, failure) -> failure).join());
+        Stream.concat(refusals, failures)
+                .findFirst()
+                .ifPresent(why -> health.fail(Health.Part.MEMBERSHIP, why));
     }
 
     private Optional<TopicRoute> route(String topic) {
@@ -74,15 +105,17 @@ final class BrokerGroupView implements GroupView {
         return known.isPresent() ? known : await(connections.routes().route(topic), topic);
     }
 
+    private static String addressOf(BrokerData broker) {
+        return broker.masterAddress()
+                .orElseGet(() -> broker.brokerAddrs().values().iterator().next());
+    }
+
     private CompletableFuture<List<String>> ask(BrokerData broker) {
-        String address =
-                broker.masterAddress()
-                        .orElseGet(() -> broker.brokerAddrs().values().iterator().next());
         RemotingCommand request =
                 RemotingCommand.request(
                         RequestCode.GET_CONSUMER_LIST_BY_GROUP, new ConsumerGroupHeader(group));
         return connections
-                .call(address, request, connections.requestTimeout())
+                .call(addressOf(broker), request, connections.requestTimeout())
                 .thenApply(BrokerGroupView::members);
     }
 

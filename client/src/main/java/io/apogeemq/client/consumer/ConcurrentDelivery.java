@@ -192,7 +192,14 @@ final class ConcurrentDelivery implements Delivery {
 
     private void deliverAgain(
             HeldQueue queue, List<MessageExt> failed, ConsumeResult result, int failures) {
-        Consumer<Worker> task = worker -> queue.messages().finish(worker.consume(failed, failures));
+        Consumer<Worker> task =
+                worker -> {
+                    if (queue.messages().isHeldBack()) {
+                        deliverAgain(queue, failed, ConsumeResult.RETRY_LATER, failures);
+                    } else {
+                        queue.messages().finish(worker.consume(failed, failures));
+                    }
+                };
         timer.after(
                 result.delay().orElse(timings.redeliveryDelay(failures)), () -> work(queue, task));
     }

@@ -8,29 +8,32 @@ import io.apogeemq.client.connection.QueueCalls;
 import io.apogeemq.client.connection.Registration;
 import io.apogeemq.client.connection.RouteCache;
 import io.apogeemq.client.connection.TopicRoute;
+import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.ClientException;
+import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.client.offset.ConsumeOffsets;
-import io.apogeemq.client.offset.QueueOffsets;
 import io.apogeemq.client.offset.RemoteOffsets;
-import io.apogeemq.client.offset.StartOffsets;
 import io.apogeemq.client.rebalance.AllocationStrategy;
 import io.apogeemq.client.rebalance.Rebalancer;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.common.topic.TopicName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,9 +58,17 @@ final class GroupMember {
     private final Announcer announcer;
     private final HeldQueues queues;
     private final GrowingRoutes growingRoutes;
-    private final Optional<Rebalancer> rebalancer;
-    private final List<Registration> registrations = new ArrayList<>(); // start and close only
-    private final AtomicBoolean closed = new AtomicBoolean();
+    private final Observers observers;
+    private final Health health;
+    private final QueueGate gate;
+    private final QueueShares shares;
+    private final Rebalancer rebalancer;
+    private final Object subscribeLock = new Object();
+    private final List<Registration> registrations = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final AtomicBoolean isBalanced = new AtomicBoolean();
+    private volatile Optional<PopSources> popSources = Optional.empty();
+    private volatile boolean isClosed;
 
     /**
      * The settings of a member.
@@ -84,6 +95,7 @@ final class GroupMember {
             Subscriptions subscriptions,
             ConsumeOffsets offsets,
             Delivery delivery,
+            Observers observers,
             ClientConnections connections,
             boolean ownsConnections) {
         this.settings = requireNonNull(settings, "settings");
@@ -93,40 +105,30 @@ final class GroupMember {
         this.ownsConnections = ownsConnections;
         String group = settings.group();
         ConsumerTimings timings = settings.timings();
-        QueueCalls calls = new QueueCalls(connections);
+        this.observers = observers;
+        this.health = new Health(group, observers.ofErrors());
+        this.gate = new QueueGate(subscriptions);
         this.announcer = new Announcer(group, connections, subscriptions, timings.busyRetryDelay());
         this.growingRoutes =
-                new GrowingRoutes(connections.routes(), subscriptions::topics, connections.clock());
+                new GrowingRoutes(
+                        connections.routes(),
+                        subscriptions::topics,
+                        topic -> watch(topic, connections.routes().refresh(topic)),
+                        connections.clock());
         this.queues =
                 new HeldQueues(
-                        group,
-                        connections,
-                        offsets,
-                        new StartOffsets(
-                                offsets,
-                                new QueueOffsets(calls),
-                                settings.consumeFrom(),
-                                settings.sinceMillis()),
-                        settings.isLocking()
-                                ? Optional.of(new QueueLocks(calls, group, connections.clientId()))
-                                : Optional.empty(),
-                        settings.limits(),
-                        delivery,
-                        timings,
-                        this::startPulling);
+                        settings, connections, offsets, delivery, gate, health, this::startPulling);
+        this.shares = new QueueShares(subscriptions, queues, announcer, gate, health, observers);
         this.rebalancer =
-                subscriptions.pulled().isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(
-                                new Rebalancer(
-                                        group,
-                                        connections.clientId(),
-                                        settings.model(),
-                                        settings.strategy(),
-                                        new BrokerGroupView(connections, group),
-                                        new QueueShares(subscriptions, queues, announcer),
-                                        timings.rebalance(),
-                                        connections.clock()));
+                new Rebalancer(
+                        group,
+                        connections.clientId(),
+                        settings.model(),
+                        settings.strategy(),
+                        new BrokerGroupView(connections, group, health),
+                        shares,
+                        timings.rebalance(),
+                        connections.clock());
     }
 
     /** A member without queues: what concerns pulls is never used. */
@@ -134,6 +136,7 @@ final class GroupMember {
             String group,
             ConsumeFrom consumeFrom,
             Map<String, FilterExpression> topics,
+            Observers observers,
             ClientConnections connections,
             boolean ownsConnections) {
         return new GroupMember(
@@ -148,9 +151,10 @@ final class GroupMember {
                         new FlowLimits(1, 1, 1),
                         new PullStyle(1, 1, false, false, false),
                         ConsumerTimings.DEFAULT),
-                new Subscriptions(topics, topics.keySet(), connections.clock().millis()),
+                new Subscriptions(topics, topic -> true, connections.clock().millis()),
                 new RemoteOffsets(new QueueCalls(connections), group),
                 new PolledDelivery(new ReceivedMessages(1)),
+                observers,
                 connections,
                 ownsConnections);
     }
@@ -172,9 +176,72 @@ final class GroupMember {
         return queues;
     }
 
+    Health health() {
+        return health;
+    }
+
+    Observers observers() {
+        return observers;
+    }
+
+    /** Makes this a member that pops; before its start. */
+    PopSources popFrom(PopStyle style, Optional<LiteSubscriptions> lite) {
+        PopSources sources = new PopSources(this, style, lite);
+        popSources = Optional.of(sources);
+        closeBeforeConnections(sources::close);
+        return sources;
+    }
+
+    boolean pops() {
+        return popSources.isPresent();
+    }
+
+    /** Whether the group chooses its queues: from its first subscription on. */
+    boolean isBalanced() {
+        return isBalanced.get();
+    }
+
+    boolean isPaused() {
+        return gate.isAllPaused();
+    }
+
+    void changePauses(Consumer<QueueGate> change) {
+        requireOpen();
+        change.accept(gate);
+        queues.applyGate();
+        popSources.ifPresent(PopSources::onPauseChanged);
+    }
+
+    /** Adds a topic or replaces its filter. Waits briefly for its route and brokers. */
+    void subscribe(String topic, FilterExpression filter) {
+        CompletableFuture<TopicRoute> route = connections.routes().route(topic);
+        announcer.await(route, "route");
+        requireAccepted(topic, filter);
+        synchronized (subscribeLock) {
+            if (subscriptions.put(topic, filter, connections.clock().millis())) {
+                expect(topic, route);
+                announcer.announce();
+                queues.refetch(topic);
+                startBalancing();
+            }
+        }
+    }
+
+    void unsubscribe(String topic) {
+        synchronized (subscribeLock) {
+            if (subscriptions.remove(topic)) {
+                queues.applyGate();
+                popSources.ifPresent(it -> it.follow(topic));
+                health.clearIf(part -> part.topic().equals(topic));
+                rebalance();
+                announcer.announce();
+            }
+        }
+    }
+
     /** Requests a rebalance. */
     void rebalance() {
-        rebalancer.ifPresent(Rebalancer::request);
+        rebalancer.request();
     }
 
     /**
@@ -202,18 +269,71 @@ final class GroupMember {
         }
         List<CompletableFuture<TopicRoute>> routes = new ArrayList<>();
         for (String topic : subscriptions.topics()) {
-            routes.add(connections.routes().route(topic));
+            routes.add(expect(topic, connections.routes().route(topic)));
         }
+        health.start();
         routes.forEach(route -> announcer.await(route, "route"));
         subscriptions.topics().forEach(t -> requireAccepted(t, subscriptions.filter(t)));
         announcer.announce(); // before the first rebalance, since brokers only list known members
-        rebalancer.ifPresent(started -> started.start(settings.hasListener()));
+        startBalancing();
         log.info(
                 "consumer started group={} clientId={} topics={} model={}",
                 settings.group(),
                 connections.clientId(),
                 subscriptions.topics(),
                 settings.model());
+    }
+
+    private void startBalancing() {
+        if (!subscriptions.pulled().isEmpty() && isBalanced.compareAndSet(false, true)) {
+            rebalancer.start(settings.hasListener());
+        } else {
+            rebalance();
+        }
+    }
+
+    /** The consumer is not ready before it reads the topic. */
+    private CompletableFuture<TopicRoute> expect(
+            String topic, CompletableFuture<TopicRoute> route) {
+        if (isNeeded(topic)) {
+            health.expect(Health.Part.route(topic));
+            if (!pops()) {
+                health.expect(Health.Part.share(topic));
+            }
+        }
+        return watch(topic, route);
+    }
+
+    private CompletableFuture<TopicRoute> watch(
+            String topic, CompletableFuture<TopicRoute> lookUp) {
+        return lookUp.whenComplete(
+                (route, failure) -> {
+                    Optional<TopicRoute> known = connections.routes().cached(topic);
+                    if (known.isPresent()) {
+                        follow(known.get());
+                    } else if (failure != null && isNeeded(topic)) {
+                        health.fail(Health.Part.route(topic), failure);
+                    }
+                });
+    }
+
+    private void follow(TopicRoute route) {
+        String topic = route.topic();
+        popSources.ifPresent(it -> it.follow(topic));
+        if (route.subscribeQueues().isEmpty() && isNeeded(topic)) {
+            health.fail(
+                    Health.Part.route(topic),
+                    NoRouteException.noUsableBroker(
+                            topic,
+                            "no queue is readable; set its permission with 'mqadmin updateTopic -p 6'"));
+        } else {
+            health.clear(Health.Part.route(topic));
+        }
+    }
+
+    /** Brokers create a retry topic when they need it. */
+    private boolean isNeeded(String topic) {
+        return subscriptions.reads(topic) && !TopicName.isRetry(topic);
     }
 
     /** Has a part closed after the last listener has ended. */
@@ -236,12 +356,15 @@ final class GroupMember {
      * @param timeout maximum wait for listeners
      */
     void close(Duration timeout) {
-        if (!closed.compareAndSet(false, true)) {
+        if (!closing.compareAndSet(false, true)) {
             return;
         }
-        rebalancer.ifPresent(Rebalancer::close);
+        health.close();
+        rebalancer.close();
         queues.retireAll();
         delivery.close(timeout);
+        shares.revokeAll(); // its listener may still commit
+        isClosed = true;
         queues.leaveAll();
         registrations.forEach(Registration::close);
         if (ownsConnections) {
@@ -250,8 +373,10 @@ final class GroupMember {
         log.info("consumer closed group={} clientId={}", settings.group(), connections.clientId());
     }
 
-    boolean isClosed() {
-        return closed.get();
+    void requireOpen() {
+        if (isClosed) {
+            throw new ClientClosedException("consumer of group '" + settings.group() + "'");
+        }
     }
 
     void awaitRoute(MessageQueue queue) {
@@ -285,6 +410,7 @@ final class GroupMember {
 
     private void onRouteChanged(TopicRoute route) {
         if (subscriptions.topics().contains(route.topic())) {
+            follow(route);
             growingRoutes.onRouteChanged();
             rebalance();
         }
@@ -297,6 +423,7 @@ final class GroupMember {
                         subscriptions,
                         settings.pullStyle(),
                         new PullOwner(),
+                        health,
                         connections,
                         settings.timings())
                 .start();

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -30,6 +31,7 @@ final class GrowingRoutes {
 
     private final RouteCache routes;
     private final Supplier<Set<String>> topics;
+    private final Consumer<String> lookUp;
     private final Clock clock;
     private volatile long changedNanos;
     private long periods; // confined to the timer
@@ -37,7 +39,9 @@ final class GrowingRoutes {
     /** Of this watch, or null; confined to the timer. */
     private CompletableFuture<Set<String>> creators;
 
-    GrowingRoutes(RouteCache routes, Supplier<Set<String>> topics, Clock clock) {
+    GrowingRoutes(
+            RouteCache routes, Supplier<Set<String>> topics, Consumer<String> lookUp, Clock clock) {
+        this.lookUp = lookUp;
         this.routes = routes;
         this.topics = topics;
         this.clock = clock;
@@ -63,7 +67,7 @@ final class GrowingRoutes {
             if (route.isEmpty()
                     ? looksForMissing && mayAppear(topic, subscribed)
                     : isWatching && mayGrow(route.get(), subscribed)) {
-                routes.refresh(topic); // a change starts a rebalance
+                lookUp.accept(topic); // a change starts a rebalance
             }
         }
     }

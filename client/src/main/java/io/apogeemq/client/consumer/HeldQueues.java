@@ -3,7 +3,9 @@ package io.apogeemq.client.consumer;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.connection.QueueCalls;
 import io.apogeemq.client.offset.ConsumeOffsets;
+import io.apogeemq.client.offset.QueueOffsets;
 import io.apogeemq.client.offset.StartOffsets;
 import io.apogeemq.common.topic.MessageQueue;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +52,8 @@ final class HeldQueues {
     private final Delivery delivery;
     private final ConsumerTimings timings;
     private final Starter starter;
+    private final QueueGate gate;
+    private final Health health;
     private final Object moveLock = new Object(); // taken before storeLock
     private final Object storeLock = new Object();
     private final ConcurrentMap<MessageQueue, HeldQueue> table = new ConcurrentHashMap<>();
@@ -62,28 +67,56 @@ final class HeldQueues {
     }
 
     HeldQueues(
-            String group,
+            GroupMember.Settings settings,
             ClientConnections connections,
             ConsumeOffsets offsets,
-            StartOffsets startOffsets,
-            Optional<QueueLocks> locks,
-            FlowLimits limits,
             Delivery delivery,
-            ConsumerTimings timings,
+            QueueGate gate,
+            Health health,
             Starter starter) {
-        this.group = requireNonNull(group, "group");
+        QueueCalls calls = new QueueCalls(connections);
+        this.group = settings.group();
+        this.gate = gate;
+        this.health = health;
         this.connections = requireNonNull(connections, "connections");
         this.offsets = requireNonNull(offsets, "offsets");
-        this.startOffsets = requireNonNull(startOffsets, "startOffsets");
-        this.locks = requireNonNull(locks, "locks");
-        this.limits = requireNonNull(limits, "limits");
+        this.startOffsets =
+                new StartOffsets(
+                        offsets,
+                        new QueueOffsets(calls),
+                        settings.consumeFrom(),
+                        settings.sinceMillis());
+        this.locks =
+                settings.isLocking()
+                        ? Optional.of(new QueueLocks(calls, group, connections.clientId()))
+                        : Optional.empty();
+        this.limits = settings.limits();
         this.delivery = requireNonNull(delivery, "delivery");
-        this.timings = requireNonNull(timings, "timings");
+        this.timings = settings.timings();
         this.starter = requireNonNull(starter, "starter");
     }
 
     Collection<HeldQueue> all() {
         return table.values();
+    }
+
+    /** Holds back the queues that the gate has closed, and delivers what waits in the others. */
+    void applyGate() {
+        for (HeldQueue held : table.values()) {
+            gate.applyTo(held.messages());
+            if (held.messages().hasUntaken()) {
+                delivery.deliver(held);
+            }
+        }
+    }
+
+    /** Fetches the unfinished messages of a topic again, for a new filter. */
+    void refetch(String topic) {
+        for (HeldQueue held : table.values()) {
+            if (held.queue().topic().equals(topic)) {
+                startOver(held, progress -> progress);
+            }
+        }
     }
 
     /** Releases all other queues of the topic; returns true if there were any. */
@@ -94,6 +127,11 @@ final class HeldQueues {
                 isChanged |= giveUp(held);
             }
         }
+        health.clearIf(
+                part ->
+                        part.topic().equals(topic)
+                                && part.what() instanceof MessageQueue queue
+                                && !share.contains(queue));
         return isChanged;
     }
 
@@ -113,6 +151,7 @@ final class HeldQueues {
      * delays its own queues. Waits for all; unavailable queues need a retry.
      */
     void takeAndStart(List<MessageQueue> wanted) {
+        wanted.forEach(queue -> health.expect(Health.Part.queue(queue)));
         Map<MessageQueue, CompletableFuture<Optional<HeldQueue>>> starting = new HashMap<>();
         take(wanted)
                 .forEach(
@@ -124,13 +163,21 @@ final class HeldQueues {
                                                     taken.ifPresent(this::start);
                                                     return taken;
                                                 })));
-        starting.forEach(this::await);
+        starting.forEach(
+                (queue, taking) ->
+                        await(
+                                queue,
+                                taking,
+                                failure -> health.fail(Health.Part.queue(queue), failure)));
     }
 
     /** Takes the available queues without starting them. */
     List<HeldQueue> takeNow(List<MessageQueue> wanted) {
         List<HeldQueue> taken = new ArrayList<>();
-        take(wanted).forEach((queue, taking) -> await(queue, taking).ifPresent(taken::add));
+        take(wanted)
+                .forEach(
+                        (queue, taking) ->
+                                await(queue, taking, health::report).ifPresent(taken::add));
         return taken;
     }
 
@@ -142,9 +189,14 @@ final class HeldQueues {
                 group,
                 held.queue(),
                 held.messages().progress());
+        pull(held);
+    }
+
+    private void pull(HeldQueue held) {
         if (closing) {
             giveUp(held);
         } else {
+            gate.applyTo(held.messages());
             starter.start(held);
         }
     }
@@ -272,6 +324,7 @@ final class HeldQueues {
             progress = held.messages().drop();
             offsets.store(Map.of(queue, progress));
             offsets.forget(queue);
+            health.clear(Health.Part.queue(queue));
             table.remove(queue, held);
         }
         locks.ifPresent(queueLocks -> queueLocks.unlock(queue));
@@ -289,11 +342,7 @@ final class HeldQueues {
             }
             offsets.store(Map.of(held.queue(), offset));
         }
-        if (closing) {
-            giveUp(fresh);
-        } else {
-            starter.start(fresh);
-        }
+        pull(fresh);
     }
 
     /**
@@ -382,11 +431,13 @@ final class HeldQueues {
         }
     }
 
-    private Optional<HeldQueue> await(MessageQueue queue, Future<Optional<HeldQueue>> taking) {
+    private Optional<HeldQueue> await(
+            MessageQueue queue, Future<Optional<HeldQueue>> taking, Consumer<Throwable> onFailure) {
         try {
             long limitMillis = connections.requestTimeout().toMillis() * LIMITS_TO_WAIT;
             return taking.get(limitMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
+            onFailure.accept(e.getCause());
             log.warn(
                     "queue not assigned yet, retrying soon group={} queue={} reason={}",
                     group,

@@ -47,6 +47,13 @@ final class LitePopSource extends PopSource {
         return CompletableFuture.completedFuture(wanted(taken));
     }
 
+    /** Sends the subscriptions again; they report the outcome. */
+    @Override
+    void probe() {
+        subscriptions.doubt(place.address());
+        subscriptions.syncSoon();
+    }
+
     @Override
     void retire() {
         super.retire();
@@ -80,8 +87,7 @@ final class LitePopSource extends PopSource {
     @Override
     List<Lease> leasesIn(RemotingCommand response, long endNanos) {
         if (response.code() == ResponseCode.SUBSCRIPTION_NOT_EXIST) {
-            subscriptions.doubt(place.address());
-            subscriptions.syncSoon();
+            probe();
             return List.of();
         }
         if (response.code() != ResponseCode.SUCCESS) {

@@ -275,10 +275,25 @@ public final class LiteSubscriptions {
                                 response.release();
                             }
                         })
+                .whenComplete(
+                        (done, failure) -> {
+                            if (change.action() == Action.COMPLETE_ADD) {
+                                noteHealth(master, failure);
+                            }
+                        })
                 .handle(
                         (done, failure) ->
                                 Optional.ofNullable(failure)
                                         .map(it -> failed(master, it.getCause())));
+    }
+
+    private void noteHealth(String master, Throwable failureOrNull) {
+        Health.Part part = Health.Part.master(parent, master);
+        if (failureOrNull != null && masters().contains(master)) {
+            member.health().fail(part, failureOrNull);
+        } else {
+            member.health().clear(part);
+        }
     }
 
     private Throwable failed(String master, Throwable failure) {

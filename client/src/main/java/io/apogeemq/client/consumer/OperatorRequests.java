@@ -148,7 +148,7 @@ final class OperatorRequests implements ConsumerMember {
     }
 
     private ConsumeType consumeType() {
-        if (!subscriptions.popped().isEmpty()) {
+        if (member.pops()) {
             return ConsumeType.CONSUME_POP;
         }
         return listener.isPresent() ? ConsumeType.CONSUME_PASSIVELY : ConsumeType.CONSUME_ACTIVELY;

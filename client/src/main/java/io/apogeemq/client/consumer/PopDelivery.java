@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +43,7 @@ final class PopDelivery {
     private final ListenerCall listener;
     private final DeliveryThreads threads;
     private final ClientConnections connections;
-    private final Function<String, TopicRates> rates;
+    private final GroupMember member;
     private final PopSources sources;
     private final Thread popper;
     private final Registration renewals;
@@ -68,10 +67,10 @@ final class PopDelivery {
         this.listener = listener;
         this.threads = threads;
         this.connections = member.connections();
-        this.rates = member.queues()::rates;
+        this.member = member;
         this.failures = new LogThrottle(LOG_INTERVAL, connections.clock());
         this.requests = new OpenRequests(connections.requestTimeout());
-        this.sources = new PopSources(member, style, lite);
+        this.sources = member.popFrom(style, lite);
         long shorter =
                 Math.min(
                         style.invisibleTime().toNanos(),
@@ -100,7 +99,7 @@ final class PopDelivery {
 
     /** After the listeners have ended: gives back what is left, and waits for the brokers. */
     void close() {
-        sources.close(); // also if the start has failed
+
         renewals.close();
         runs.forEach(Run::giveBack);
         requests.await();
@@ -153,7 +152,8 @@ final class PopDelivery {
         if (leases.isEmpty()) {
             return;
         }
-        rates.apply(source.topic())
+        member.queues()
+                .rates(source.topic())
                 .pulled(leases.size(), connections.clock().millis() - beganMillis);
         for (List<Lease> part : split(leases)) {
             Run run = new Run(source, part);
@@ -194,6 +194,7 @@ final class PopDelivery {
                 (done, failure) -> {
                     long left = failure == null ? LogThrottle.SUPPRESSED : failures.pass();
                     if (left != LogThrottle.SUPPRESSED) {
+                        member.health().report(failure);
                         log.warn(
                                 "popped message was not acknowledged or extended, it may come again"
                                         + " group={} reason={} suppressed={}",
@@ -238,7 +239,8 @@ final class PopDelivery {
             addBusy(1);
             threads.execute(
                     () -> {
-                        try (TopicRates.Calls counted = rates.apply(source.topic()).calls()) {
+                        try (TopicRates.Calls counted =
+                                member.queues().rates(source.topic()).calls()) {
                             consume(counted);
                         } finally {
                             addBusy(-1);
@@ -274,7 +276,7 @@ final class PopDelivery {
                 remove(open.size()); // another member may have the queue
                 return List.of();
             }
-            if (!source.stillWants(open.get(0))) {
+            if (member.isPaused() || !source.stillWants(open.get(0))) {
                 giveBack();
                 return List.of();
             }

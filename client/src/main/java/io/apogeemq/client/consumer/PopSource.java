@@ -1,6 +1,8 @@
 package io.apogeemq.client.consumer;
 
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.connection.QueueCalls;
+import io.apogeemq.client.connection.Registration;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.common.error.ErrorCategory;
@@ -51,6 +53,8 @@ class PopSource {
             PopStyle style,
             ClientConnections connections,
             ConsumerTimings timings,
+            Health health,
+            Subscriptions subscriptions,
             Consumer<PopSource> onReady) {}
 
     /**
@@ -63,6 +67,12 @@ class PopSource {
     final Shared shared;
     final Place place;
     private final FilterExpression filter;
+    private final Health.Part master;
+
+    /** Apart from {@link #master}, because a broker may refuse pops and accept probes. */
+    private final Health.Part pops;
+
+    private volatile Registration probes = () -> {};
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private final AtomicBoolean isFailing = new AtomicBoolean();
     private final AtomicBoolean wasRefused = new AtomicBoolean();
@@ -77,6 +87,61 @@ class PopSource {
         this.shared = shared;
         this.place = place;
         this.filter = filter;
+        this.master = Health.Part.master(place.topic(), place.address());
+        this.pops = new Health.Part(place.topic(), "pops from " + place);
+    }
+
+    /** @param popsAtOnce whether a pop will soon show if the master works; else the application decides when */
+    final void start(boolean popsAtOnce) {
+        Duration period = shared.timings().pullRetryDelay();
+        shared.health().expect(master);
+        probes =
+                shared.connections()
+                        .timer()
+                        .every(
+                                popsAtOnce ? period : Duration.ZERO,
+                                period,
+                                () -> {
+                                    if (!isRetired && !shared.health().isClear(master)) {
+                                        probe();
+                                    }
+                                });
+        wake();
+    }
+
+    /** Finds out whether the master serves this consumer, without taking a message. */
+    void probe() {
+        call(notification(Duration.ZERO), shared.connections().requestTimeout())
+                .thenAccept(
+                        response -> {
+                            try {
+                                new QueueCalls.Answer(
+                                                "pop of topic '" + topic() + "'",
+                                                place.address(),
+                                                response)
+                                        .orRefused();
+                            } finally {
+                                response.release();
+                            }
+                        })
+                .whenComplete(
+                        (done, failure) -> {
+                            if (failure == null) {
+                                shared.health().clear(master);
+                            } else {
+                                report(master, failure);
+                            }
+                        });
+    }
+
+    private void report(Health.Part part, Throwable failure) {
+        if (!isRetired) {
+            shared.health().fail(part, failure);
+        }
+    }
+
+    final boolean hasCurrentFilter() {
+        return shared.subscriptions().isCurrent(topic(), filter);
     }
 
     String topic() {
@@ -86,6 +151,13 @@ class PopSource {
     /** Ends the notifications. */
     void retire() {
         isRetired = true;
+        probes.close();
+        clearHealth();
+    }
+
+    private void clearHealth() {
+        shared.health().clear(master);
+        shared.health().clear(pops);
     }
 
     final boolean isRetired() {
@@ -99,7 +171,7 @@ class PopSource {
 
     /** Whether the listener is still to get a message that was popped earlier. */
     boolean stillWants(Lease lease) {
-        return true;
+        return hasCurrentFilter();
     }
 
     /** Has the source asked soon. */
@@ -163,6 +235,7 @@ class PopSource {
     private List<Lease> leases(RemotingCommand response, long endNanos) {
         List<Lease> popped = read(response, endNanos);
         wasRefused.set(false);
+        clearHealth();
         if (isFailing.compareAndSet(true, false)) {
             log.info("pop succeeded again group={} source={}", shared.holder().group(), place);
         }
@@ -213,7 +286,10 @@ class PopSource {
         TagExpression tags = filter.tagExpression();
         List<Lease> wanted = new ArrayList<>(popped.size());
         for (Lease lease : popped) {
-            if (tags.matchesAll() || lease.message().tags().filter(tags::matchesTag).isPresent()) {
+            if (!hasCurrentFilter()) {
+                lease.giveBack();
+            } else if (tags.matchesAll()
+                    || lease.message().tags().filter(tags::matchesTag).isPresent()) {
                 wanted.add(lease);
             } else {
                 lease.ack(); // if that fails, it comes again and is dropped again
@@ -261,27 +337,30 @@ class PopSource {
 
     /** Completes when a pop may find something. */
     CompletableFuture<Void> awaitMessages() {
+        return call(notification(shared.timings().pullSuspend()), shared.timings().pullTimeout())
+                .thenAccept(RemotingCommand::release);
+    }
+
+    private RemotingCommand notification(Duration wait) {
         var header =
                 new NotificationRequestHeader(
                         shared.holder().group(),
                         place.topic(),
                         PopMessageRequestHeader.ANY_QUEUE,
-                        shared.timings().pullSuspend().toMillis(),
+                        wait.toMillis(),
                         shared.connections().clock().millis(),
                         shared.style().isOrderly(),
                         lostAttempt.get(),
                         filter.type(),
                         filter.toString());
-        return call(
-                        RemotingCommand.request(RequestCode.NOTIFICATION, header),
-                        shared.timings().pullTimeout())
-                .thenAccept(RemotingCommand::release);
+        return RemotingCommand.request(RequestCode.NOTIFICATION, header);
     }
 
     private void onFailure(Throwable failure, Runnable next) {
         if (isRetired || shared.connections().isClosed()) {
             return;
         }
+        report(failure instanceof BrokerRefusedException ? pops : master, failure);
         Duration delay = shared.timings().pullRetryDelay();
         if (isFailing.compareAndSet(false, true)) {
             log.warn(

@@ -2,7 +2,6 @@ package io.apogeemq.client.consumer;
 
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.QueueCalls;
-import io.apogeemq.client.connection.Registration;
 import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.common.topic.MessageQueue;
 import java.util.HashMap;
@@ -31,7 +30,7 @@ final class PopSources implements AutoCloseable {
     private final Condition changed = lock.newCondition();
     private final Map<PopSource.Place, PopSource> all = new HashMap<>();
     private final Set<PopSource> ready = new LinkedHashSet<>();
-    private final Registration routeChanges;
+    private final GroupMember member;
     private boolean isClosed;
 
     PopSources(GroupMember member, PopStyle style, Optional<LiteSubscriptions> lite) {
@@ -44,16 +43,25 @@ final class PopSources implements AutoCloseable {
                         member.settings().group(),
                         new QueueCalls(connections),
                         connections.clock());
-        this.shared = new PopSource.Shared(holder, style, connections, timings, this::onReady);
-        this.routeChanges = connections.routes().onChange(route -> follow(route.topic()));
-        subscriptions.popped().forEach(this::follow);
+        this.shared =
+                new PopSource.Shared(
+                        holder,
+                        style,
+                        connections,
+                        timings,
+                        member.health(),
+                        subscriptions,
+                        this::onReady);
+        this.member = member;
     }
 
     /** The source whose turn it is; empty if there is none in time, or this is closed. */
     Optional<PopSource> next(long timeoutNanos) throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            for (long left = timeoutNanos; ready.isEmpty(); left = changed.awaitNanos(left)) {
+            for (long left = timeoutNanos;
+                    ready.isEmpty() || member.isPaused();
+                    left = changed.awaitNanos(left)) {
                 if (left <= 0 || isClosed) {
                     return Optional.empty();
                 }
@@ -66,9 +74,18 @@ final class PopSources implements AutoCloseable {
         }
     }
 
+    void onPauseChanged() {
+        lock.lock();
+        try {
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     @Override
     public void close() {
-        routeChanges.close();
+
         lock.lock();
         try {
             isClosed = true;
@@ -83,7 +100,7 @@ final class PopSources implements AutoCloseable {
     private void onReady(PopSource source) {
         lock.lock();
         try {
-            if (!isClosed && ready.add(source)) {
+            if (!isClosed && !source.isRetired() && ready.add(source)) {
                 changed.signal();
             }
         } finally {
@@ -91,20 +108,23 @@ final class PopSources implements AutoCloseable {
         }
     }
 
-    /** Adds and retires sources as the route of a topic says. */
-    private void follow(String topic) {
-        if (!subscriptions.popped().contains(topic)) {
-            return;
-        }
+    /** Adds and retires sources as the route of a topic and its subscription say. */
+    void follow(String topic) {
         lock.lock();
         try {
             if (isClosed) {
                 return;
             }
             Set<PopSource.Place> places =
-                    connections.routes().cached(topic).map(PopSources::masters).orElse(Set.of());
+                    connections
+                            .routes()
+                            .cached(topic)
+                            .filter(route -> subscriptions.popped().contains(topic))
+                            .map(PopSources::masters)
+                            .orElse(Set.of());
             for (PopSource.Place place : List.copyOf(all.keySet())) {
-                if (place.topic().equals(topic) && !places.contains(place)) {
+                if (place.topic().equals(topic)
+                        && !(places.contains(place) && all.get(place).hasCurrentFilter())) {
                     PopSource gone = all.remove(place);
                     gone.retire();
                     ready.remove(gone);
@@ -117,7 +137,7 @@ final class PopSources implements AutoCloseable {
                             lite.isPresent()
                                     ? new LitePopSource(shared, place, lite.get())
                                     : new PopSource(shared, place, subscriptions.filter(topic)));
-                    onReady(all.get(place));
+                    all.get(place).start(member.settings().hasListener());
                 }
             }
         } finally {

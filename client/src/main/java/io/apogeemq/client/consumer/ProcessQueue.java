@@ -6,6 +6,8 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The pulled, unfinished messages of a queue, sorted by offset. They define the queue's consume
@@ -44,6 +46,8 @@ final class ProcessQueue {
     private long pulledTo; // guarded by lock
     private Runnable waitingForRoom = NOBODY; // guarded by lock
     private boolean dropped; // guarded by lock
+    private boolean isHeldBack; // guarded by lock
+    private CountDownLatch idle; // guarded by lock; null unless somebody waits
 
     /** Creates an empty queue that starts at this offset. */
     ProcessQueue(MessageQueue queue, long startOffset, FlowLimits limits) {
@@ -91,7 +95,7 @@ final class ProcessQueue {
     /** Whether there are messages to hand out. */
     boolean hasUntaken() {
         synchronized (lock) {
-            return !dropped && taken < used;
+            return !dropped && !isHeldBack && taken < used;
         }
     }
 
@@ -99,7 +103,31 @@ final class ProcessQueue {
     void takeBack() {
         synchronized (lock) {
             taken = 0;
+            signalIfIdle();
         }
+    }
+
+    /** Stops handing out messages, or goes on. */
+    void holdBack(boolean isWanted) {
+        synchronized (lock) {
+            isHeldBack = isWanted;
+        }
+    }
+
+    boolean isHeldBack() {
+        synchronized (lock) {
+            return isHeldBack;
+        }
+    }
+
+    /** Waits until all that was handed out is finished or taken back; false if the time ends first. */
+    boolean awaitIdle(long timeoutNanos) throws InterruptedException {
+        CountDownLatch latch = new CountDownLatch(1);
+        synchronized (lock) {
+            idle = latch;
+            signalIfIdle();
+        }
+        return latch.await(timeoutNanos, TimeUnit.NANOSECONDS);
     }
 
     /** Marks messages as finished; the consume offset may advance. */
@@ -119,6 +147,7 @@ final class ProcessQueue {
                 finish(done.get(i).queueOffset());
             }
             popFinished();
+            signalIfIdle();
             next = handOut(most);
             if (waitingForRoom != NOBODY && roomNow()) {
                 wakeUp = waitingForRoom;
@@ -192,7 +221,7 @@ final class ProcessQueue {
     }
 
     private List<MessageExt> handOut(int most) {
-        if (most == 0 || taken == used) {
+        if (most == 0 || taken == used || isHeldBack) {
             return List.of();
         }
         if (most == 1 && messages[slot(taken)] != null) {
@@ -206,6 +235,13 @@ final class ProcessQueue {
             }
         }
         return batch;
+    }
+
+    private void signalIfIdle() {
+        if (idle != null && taken == 0) {
+            idle.countDown();
+            idle = null;
+        }
     }
 
     private boolean roomNow() {

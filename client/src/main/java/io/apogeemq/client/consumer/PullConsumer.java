@@ -2,7 +2,6 @@ package io.apogeemq.client.consumer;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.client.compress.BodyCodec;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.QueueCalls;
 import io.apogeemq.client.error.ClientClosedException;
@@ -22,7 +21,6 @@ import io.apogeemq.remoting.tls.ClientTls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,11 +52,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>Threads: safe for any thread; each message goes to one polling thread. Owns the connections
  * unless they are shared, and a rebalancing thread when it subscribes.
  */
-public final class PullConsumer implements AutoCloseable {
+public final class PullConsumer extends GroupConsumer {
     private static final int POLL_BATCH = 32;
 
     private final int batchSize;
-    private final boolean isSubscribing;
     private final ClientConnections connections;
     private final Subscriptions subscriptions;
     private final PolledDelivery delivery;
@@ -67,19 +64,19 @@ public final class PullConsumer implements AutoCloseable {
     private final GroupMember member;
     private final Object assignLock = new Object();
 
-    private PullConsumer(Builder from, ClientConnections connections) {
+    private PullConsumer(
+            Builder from, String group, ClientConnections connections, boolean ownsConnections) {
         this.batchSize = from.batchSize;
-        this.isSubscribing = !from.subscriptions.isEmpty();
         this.connections = connections;
         this.delivery = new PolledDelivery(new ReceivedMessages(from.maxBodyBytes));
         this.subscriptions = new Subscriptions(from.subscriptions, connections.clock().millis());
         QueueCalls calls = new QueueCalls(connections);
-        this.offsets = new RemoteOffsets(calls, from.group);
+        this.offsets = new RemoteOffsets(calls, group);
         this.queueOffsets = new QueueOffsets(calls);
         this.member =
                 new GroupMember(
                         new GroupMember.Settings(
-                                from.group,
+                                group,
                                 MessageModel.CLUSTERING,
                                 from.consumeFrom,
                                 from.since.orElseGet(Instant::now).toEpochMilli(),
@@ -99,9 +96,10 @@ public final class PullConsumer implements AutoCloseable {
                         subscriptions,
                         new OnlyWhenCommitted(),
                         delivery,
+                        from.observersOf(this),
                         connections,
-                        from.connections.isEmpty());
-        member.start(new OperatorRequests(member, Map.of(), Optional.empty(), Optional.empty()));
+                        ownsConnections);
+        start(Map.of(), Optional.empty());
     }
 
     /** Creates a builder with default settings. */
@@ -109,25 +107,27 @@ public final class PullConsumer implements AutoCloseable {
         return new Builder();
     }
 
-    /** The consumer group. */
-    public String group() {
-        return member.settings().group();
-    }
-
-    /** The client id of this consumer. */
-    public String clientId() {
-        return connections.clientId();
+    @Override
+    GroupMember member() {
+        return member;
     }
 
     /**
-     * All queues of a topic that can be consumed from.
+     * {@inheritDoc}
      *
-     * @throws ClientException if the lookup of the route fails
+     * @throws ClientConfigException also if the application has assigned queues
      */
-    public List<MessageQueue> queuesOf(String topic) {
-        requireOpen();
-        return member.await(connections.routes().refresh(topic), "route of topic '" + topic + "'")
-                .subscribeQueues();
+    @Override
+    public void subscribe(String topic, FilterExpression filter) {
+        synchronized (assignLock) {
+            if (!member.isBalanced() && !positions().isEmpty()) {
+                throw new ClientConfigException(
+                        "consumer of group '"
+                                + group()
+                                + "' has assigned queues; call assign(List.of()) before it subscribes");
+            }
+            super.subscribe(topic, filter);
+        }
     }
 
     /** As {@link #assign(Collection, FilterExpression)}, with all messages. */
@@ -145,8 +145,8 @@ public final class PullConsumer implements AutoCloseable {
      *     the filter
      */
     public void assign(Collection<MessageQueue> wanted, FilterExpression filter) {
-        requireOpen();
-        if (isSubscribing) {
+        member.requireOpen();
+        if (member.isBalanced()) {
             throw new ClientConfigException(
                     "consumer of group '"
                             + group()
@@ -187,8 +187,11 @@ public final class PullConsumer implements AutoCloseable {
      * @throws ClientClosedException if the consumer is closed
      */
     public List<MessageExt> poll(Duration timeout) throws InterruptedException {
-        requireOpen();
-        return delivery.poll(batchSize, requireNonNull(timeout, "timeout"));
+        member.requireOpen();
+        long began = System.nanoTime();
+        List<MessageExt> messages = delivery.poll(batchSize, requireNonNull(timeout, "timeout"));
+        member.observers().received(messages, began);
+        return messages;
     }
 
     /**
@@ -198,7 +201,7 @@ public final class PullConsumer implements AutoCloseable {
      * @throws ClientConfigException if the consumer does not have the queue
      */
     public void seek(MessageQueue queue, long offset) {
-        requireOpen();
+        member.requireOpen();
         if (offset < 0) {
             throw new ClientConfigException(
                     "cannot seek to offset '" + offset + "' of " + queue + "; it is negative");
@@ -223,7 +226,7 @@ public final class PullConsumer implements AutoCloseable {
 
     /** The offset of the first message stored at this moment or later; the queue need not be held. */
     public long offsetAt(MessageQueue queue, Instant moment) {
-        requireOpen();
+        member.requireOpen();
         member.awaitRoute(queue);
         return member.await(
                 queueOffsets.atTime(queue, moment.toEpochMilli()),
@@ -232,7 +235,7 @@ public final class PullConsumer implements AutoCloseable {
 
     /** The group's committed offset; empty if there is none. */
     public Optional<Long> committed(MessageQueue queue) {
-        requireOpen();
+        member.requireOpen();
         member.awaitRoute(queue);
         long offset = member.await(offsets.stored(queue), "committed offset of " + queue);
         return offset == ConsumeOffsets.NONE ? Optional.empty() : Optional.of(offset);
@@ -249,7 +252,7 @@ public final class PullConsumer implements AutoCloseable {
      * @throws ClientException if a broker refuses or does not respond; some offsets may be stored
      */
     public void commit(Map<MessageQueue, Long> next) {
-        requireOpen();
+        member.requireOpen();
         member.await(offsets.commit(next), "commit of group '" + group() + "'");
     }
 
@@ -264,12 +267,6 @@ public final class PullConsumer implements AutoCloseable {
             if (!share.contains(held.queue())) {
                 member.queues().giveUpOthers(held.queue().topic(), share);
             }
-        }
-    }
-
-    private void requireOpen() {
-        if (member.isClosed()) {
-            throw new ClientClosedException("consumer of group '" + group() + "'");
         }
     }
 
@@ -290,69 +287,55 @@ public final class PullConsumer implements AutoCloseable {
     }
 
     /** Settings of a pull consumer. Threads: confined to its creator. */
-    public static final class Builder {
+    public static final class Builder extends ConsumerBuilder<Builder, PullConsumer> {
         private static final int MAX_BATCH = 1024;
 
-        private Optional<ClientConnections> connections = Optional.empty();
-        private final ClientConnections.Builder own = ClientConnections.builder();
-        private String group = "";
-        private final Map<String, FilterExpression> subscriptions = new LinkedHashMap<>();
-        private ConsumeFrom consumeFrom = ConsumeFrom.CONSUME_FROM_LAST_OFFSET;
         private Optional<Instant> since = Optional.empty();
         private AllocationStrategy strategy = AllocationStrategy.averagely();
         private int batchSize = POLL_BATCH;
         private FlowLimits limits = new FlowLimits(1000, 100L << 20, FlowLimits.NO_SPAN_LIMIT);
-        private int maxBodyBytes = BodyCodec.DEFAULT_MAX_BYTES;
-        private ConsumerTimings timings = ConsumerTimings.DEFAULT;
 
         private Builder() {}
 
-        /** Addresses of the NameServers, {@code host:port;host:port}; see {@link ClientConnections}. */
+        @Override
         public Builder nameServers(String addresses) {
-            own.nameServers(addresses);
-            return this;
+            return super.nameServers(addresses);
         }
 
-        /** See {@link ClientConnections.Builder#credentials(Credentials)}. */
+        @Override
         public Builder credentials(Credentials credentials) {
-            own.credentials(credentials);
-            return this;
+            return super.credentials(credentials);
         }
 
-        /** See {@link ClientConnections.Builder#tls}. */
+        @Override
         public Builder tls(ClientTls settings) {
-            own.tls(settings);
-            return this;
+            return super.tls(settings);
         }
 
-        /** Connections shared with other consumers and producers; their owner closes them. */
-        public Builder connections(ClientConnections shared) {
-            connections = Optional.of(shared);
-            return this;
+        @Override
+        public Builder connections(ClientConnections connections) {
+            return super.connections(connections);
         }
 
-        /** The consumer group, whose progress is read and committed. */
+        @Override
         public Builder group(String name) {
-            group = requireNonNull(name, "name");
-            return this;
+            return super.group(name);
         }
 
-        /** Shares the queues of the topic with the other members, instead of being assigned some. */
+        @Override
         public Builder subscribe(String topic) {
-            return subscribe(topic, FilterExpression.ALL);
+            return super.subscribe(topic);
         }
 
-        /** As {@link #subscribe(String)}, for some messages of the topic. */
+        @Override
         public Builder subscribe(String topic, FilterExpression filter) {
             PushConsumerConfig.requireTopic(topic);
-            subscriptions.put(topic, requireNonNull(filter, "filter"));
-            return this;
+            return super.subscribe(topic, filter);
         }
 
-        /** Where a group starts in a queue that it has no progress in; at the end unless set. */
+        @Override
         public Builder consumeFrom(ConsumeFrom rule) {
-            consumeFrom = requireNonNull(rule, "rule");
-            return this;
+            return super.consumeFrom(rule);
         }
 
         /** Starts with messages stored since then, in queues the group has no progress in. */
@@ -380,30 +363,16 @@ public final class PullConsumer implements AutoCloseable {
             return this;
         }
 
-        /**
-         * Maximum size of decompressed bodies; 32 MiB. Larger or damaged bodies are delivered as
-         * stored, with {@link MessageExt#isCompressed} true.
-         */
+        @Override
         public Builder maxBodyBytes(int bytes) {
-            maxBodyBytes = bytes;
-            return this;
+            return super.maxBodyBytes(bytes);
         }
 
-        Builder timings(ConsumerTimings wanted) {
-            timings = wanted;
-            return this;
-        }
-
-        /**
-         * Creates and starts the consumer. Waits briefly for routes and brokers, but does not fail
-         * without them.
-         *
-         * @throws ClientConfigException if a setting is missing or invalid, or a broker can't apply
-         *     a filter
-         */
+        @Override
         public PullConsumer build() {
+            String group = groupName();
             PushConsumerConfig.requireGroup(group);
-            return new PullConsumer(this, own.name("consumer-" + group).buildUnless(connections));
+            return new PullConsumer(this, group, connect(), ownsConnections());
         }
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.client.compress.UnpackedMessages;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.QueueCalls;
+import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.message.MessageExt;
@@ -94,6 +95,7 @@ final class PullLoop {
     private final FilterExpression filter;
     private final PullStyle style;
     private final Owner owner;
+    private final Health health;
     private final ClientConnections connections;
     private final QueueCalls calls;
     private final ConsumerTimings timings;
@@ -104,6 +106,9 @@ final class PullLoop {
     private long finishedWhenSent; // owned by the step that runs
     private boolean isFailing; // owned by the step that runs
 
+    /** Until a pull has succeeded none waits, so that the consumer knows soon whether it is ready. Owned by the running step. */
+    private boolean isProven;
+
     /** The connection that the broker associates with this consumer; owned by the running step. */
     private Optional<Connection> session = Optional.empty();
 
@@ -113,6 +118,7 @@ final class PullLoop {
             Subscriptions subscriptions,
             PullStyle style,
             Owner owner,
+            Health health,
             ClientConnections connections,
             ConsumerTimings timings) {
         this.group = requireNonNull(group, "group");
@@ -121,6 +127,7 @@ final class PullLoop {
         this.subscriptions = requireNonNull(subscriptions, "subscriptions");
         this.filter = subscriptions.filter(queue.topic());
         this.style = requireNonNull(style, "style");
+        this.health = health;
         this.owner = requireNonNull(owner, "owner");
         this.connections = requireNonNull(connections, "connections");
         this.calls = new QueueCalls(connections);
@@ -129,15 +136,29 @@ final class PullLoop {
 
     /** Starts pulling; called once. */
     void start() {
+        health.expect(Health.Part.queue(queue));
         session = openConnection(); // the start offset was requested over this connection
         step();
     }
 
+    /** After a change of the filter, another loop takes over. */
+    private boolean isOver() {
+        return held.isRetired() || !subscriptions.isCurrent(queue.topic(), filter);
+    }
+
     private void step() {
-        if (held.isRetired()) {
+        if (isOver()) {
             return;
         }
         if (!owner.mayPull(held)) {
+            isProven = false;
+            health.fail(
+                    Health.Part.queue(queue),
+                    new ClientException(
+                            ErrorCategory.BUSY,
+                            "the lock of "
+                                    + queue
+                                    + " is lost; the queue waits until the broker grants it again"));
             again(timings.pullRetryDelay());
             return;
         }
@@ -209,7 +230,8 @@ final class PullLoop {
     private PullMessageRequestHeader header(boolean toMaster, int growth) {
         long progress = held.messages().progress();
         boolean carriesProgress = style.carriesProgress() && toMaster && progress > 0;
-        int sysFlag = PullSysFlag.SUSPEND | PullSysFlag.PACKED;
+        int sysFlag = PullSysFlag.PACKED;
+        sysFlag |= isProven ? PullSysFlag.SUSPEND : 0;
         sysFlag |= carriesProgress ? PullSysFlag.COMMIT_OFFSET : 0;
         sysFlag |= style.carriesSubscription() ? PullSysFlag.SUBSCRIPTION : 0;
         return new PullMessageRequestHeader(
@@ -231,7 +253,9 @@ final class PullLoop {
 
     private void onAnswer(RemotingCommand response) {
         try {
-            act(response);
+            if (subscriptions.isCurrent(queue.topic(), filter)) {
+                act(response);
+            }
         } catch (RuntimeException e) { // an invalid response must not end the loop
             onFailure(e);
         } finally {
@@ -248,7 +272,12 @@ final class PullLoop {
             case ResponseCode.SYSTEM_BUSY -> again(timings.busyRetryDelay());
             case ResponseCode.SUBSCRIPTION_NOT_EXIST, ResponseCode.SUBSCRIPTION_NOT_LATEST -> {
                 owner.onSubscriptionUnknown();
-                onRefusal(response);
+                if (isFailing) {
+                    onRefusal(response);
+                } else { // usual after a restart, and the heartbeat cures it
+                    logFailure(refusal(response));
+                    again(timings.pullRetryDelay());
+                }
             }
             default -> onRefusal(response);
         }
@@ -288,10 +317,11 @@ final class PullLoop {
         PullMessageResponseHeader header = followSuggestion(response);
         long before = held.messages().pulledTo();
         held.messages().append(List.of(), header.nextBeginOffset());
-        onSuccess();
         boolean isUnwaited =
-                held.messages().pulledTo() == before
+                isProven
+                        && held.messages().pulledTo() == before
                         && connections.clock().millis() - sentMillis < UNWAITED_MILLIS;
+        onSuccess();
         if (isUnwaited) {
             again(UNWAITED_DELAY); // no long polling: avoid a busy loop
         } else {
@@ -357,6 +387,10 @@ final class PullLoop {
     }
 
     private void onSuccess() {
+        if (!isProven && !held.isRetired()) {
+            isProven = true;
+            health.clear(Health.Part.queue(queue));
+        }
         if (isFailing) {
             isFailing = false;
             log.info("pull succeeded again group={} queue={}", group, queue);
@@ -364,15 +398,20 @@ final class PullLoop {
     }
 
     private void onRefusal(RemotingCommand response) {
-        report(
-                "code "
-                        + response.code()
-                        + " ("
-                        + ResponseCode.nameOf(response.code())
-                        + ") '"
-                        + response.remark()
-                        + "'");
+        report(refusal(response));
         again(timings.pullRetryDelay());
+    }
+
+    private BrokerRefusedException refusal(RemotingCommand response) {
+        String address =
+                calls.member(queue, wantedBrokerId)
+                        .map(QueueCalls.BrokerMember::address)
+                        .orElse(queue.brokerName());
+        return new BrokerRefusedException(
+                "pull of topic '" + queue.topic() + "'",
+                address,
+                response.code(),
+                response.remark());
     }
 
     private void onFailure(Throwable failure) {
@@ -380,13 +419,22 @@ final class PullLoop {
             return;
         }
         wantedBrokerId = BrokerData.MASTER_ID;
-        report(failure.toString());
+        report(failure);
         // The broker's address may have changed.
         connections.routes().refresh(connections.routes().topicLeadingTo(queue));
         again(timings.pullRetryDelay());
     }
 
-    private void report(String reason) {
+    private void report(Throwable failure) {
+        isProven = false;
+        if (!isOver()) {
+            health.fail(Health.Part.queue(queue), failure);
+        }
+        logFailure(failure);
+    }
+
+    private void logFailure(Throwable failure) {
+        String reason = failure.toString();
         if (isFailing) {
             log.debug("pull failed again group={} queue={} reason={}", group, queue, reason);
         } else {

@@ -2,7 +2,6 @@ package io.apogeemq.client.consumer;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.client.compress.BodyCodec;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.QueueCalls;
 import io.apogeemq.client.error.ClientConfigException;
@@ -14,7 +13,6 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.MessageModel;
-import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.tls.ClientTls;
@@ -23,12 +21,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A member of a consumer group that calls a listener for every message of its topics.
@@ -63,7 +60,7 @@ import java.util.function.Consumer;
  * <p>Threads: safe for any thread. Owns the listeners' threads, a rebalancing thread, and, unless
  * they are shared, the connections; {@link #close} ends and joins them.
  */
-public final class PushConsumer implements AutoCloseable {
+public final class PushConsumer extends GroupConsumer {
     private final PushConsumerConfig config;
     private final Optional<LocalOffsets> localOffsets;
     private final GroupMember member;
@@ -72,17 +69,16 @@ public final class PushConsumer implements AutoCloseable {
 
     private PushConsumer(
             PushConsumerConfig config,
-            ConsumerTimings timings,
+            Builder from,
             BatchListener listener,
             ReceivedMessages received,
             Optional<LocalOffsets> localOffsets,
-            Optional<String> traceTopic,
-            Optional<Consumer<String>> evictions,
             ClientConnections connections,
             boolean ownsConnections) {
         this.config = config;
         this.localOffsets = localOffsets;
-        Optional<TraceWriter> trace = traceTopic.map(topic -> new TraceWriter(connections, topic));
+        Optional<TraceWriter> trace =
+                from.traceTopic.map(topic -> new TraceWriter(connections, topic));
         BatchListener called =
                 trace.isEmpty()
                         ? listener
@@ -90,15 +86,16 @@ public final class PushConsumer implements AutoCloseable {
                                 listener, config.group(), trace.get(), connections.clock());
         ListenerCall call = new ListenerCall(config.group(), called, received);
         DeliveryThreads threads = new DeliveryThreads(config.group(), config.threads());
-        GroupMember.Settings settings = settings(config, timings);
+        GroupMember.Settings settings = settings(config, from.timings);
         this.member =
                 new GroupMember(
                         settings,
                         new Subscriptions(
                                 withRetryTopic(config),
-                                config.pops().isPresent()
-                                        ? config.subscriptions().keySet()
-                                        : Set.of(),
+                                topic ->
+                                        config.pops().isPresent()
+                                                && !topic.equals(
+                                                        GroupName.retryTopic(config.group())),
                                 connections.clock().millis()),
                         localOffsets.isPresent()
                                 ? localOffsets.get()
@@ -109,24 +106,20 @@ public final class PushConsumer implements AutoCloseable {
                                 threads,
                                 sendBack(config, connections, received),
                                 connections),
+                        from.observersOf(this),
                         connections,
                         ownsConnections);
-        this.lite = evictions.map(it -> new LiteSubscriptions(member, it));
+        this.lite = from.evictions.map(it -> new LiteSubscriptions(member, it));
         this.pops =
                 config.pops()
                         .map(style -> new PopDelivery(config, style, call, threads, member, lite));
         pops.ifPresent(delivery -> member.closeBeforeConnections(delivery::close));
-        lite.ifPresent(it -> member.closeBeforeConnections(it::close));
         trace.ifPresent(writer -> member.closeBeforeConnections(writer::close));
-        member.start(
-                new OperatorRequests(
-                        member,
-                        properties(config),
-                        Optional.of(
-                                new DirectConsumption(
-                                        call, config.isOrderly(), threads, connections.clock())),
-                        lite));
-        lite.ifPresent(LiteSubscriptions::start);
+        start(
+                properties(config),
+                Optional.of(
+                        new DirectConsumption(
+                                call, config.isOrderly(), threads, connections.clock())));
         pops.ifPresent(PopDelivery::start);
     }
 
@@ -135,9 +128,14 @@ public final class PushConsumer implements AutoCloseable {
         return new Builder();
     }
 
-    /** The consumer group. */
-    public String group() {
-        return config.group();
+    @Override
+    GroupMember member() {
+        return member;
+    }
+
+    @Override
+    Optional<LiteSubscriptions> lite() {
+        return lite;
     }
 
     /**
@@ -147,11 +145,6 @@ public final class PushConsumer implements AutoCloseable {
      */
     public LiteSubscriptions liteTopics() {
         return LiteSubscriptions.required(lite);
-    }
-
-    /** The client id of this consumer. */
-    public String clientId() {
-        return member.connections().clientId();
     }
 
     /** The current queues with their next offset to consume. Popped topics have none. */
@@ -258,13 +251,9 @@ public final class PushConsumer implements AutoCloseable {
     }
 
     /** Settings of a push consumer. Threads: confined to its creator. */
-    public static final class Builder {
+    public static final class Builder extends ConsumerBuilder<Builder, PushConsumer> {
         private static final Duration DEFAULT_TIMESTAMP_AGE = Duration.ofMinutes(30);
 
-        private Optional<ClientConnections> connections = Optional.empty();
-        private final ClientConnections.Builder own = ClientConnections.builder();
-        private String group = "";
-        private final Map<String, FilterExpression> subscriptions = new LinkedHashMap<>();
         private BatchListener listener; // null: none yet
         private final List<ConsumeInterceptor> interceptors = new ArrayList<>();
         private boolean isOrderly;
@@ -273,7 +262,6 @@ public final class PushConsumer implements AutoCloseable {
         private int batchSize = 1;
         private MessageModel model = MessageModel.CLUSTERING;
         private Optional<Path> offsetDirectory = Optional.empty();
-        private ConsumeFrom consumeFrom = ConsumeFrom.CONSUME_FROM_LAST_OFFSET;
         private Optional<Instant> since = Optional.empty();
         private AllocationStrategy strategy = AllocationStrategy.averagely();
         private int threads = 20;
@@ -287,52 +275,43 @@ public final class PushConsumer implements AutoCloseable {
         private Duration suspendTime = Duration.ofSeconds(1);
         private Duration consumeTimeout = Duration.ofMinutes(15);
         private Duration closeTimeout = Duration.ofSeconds(30);
-        private int maxBodyBytes = BodyCodec.DEFAULT_MAX_BYTES;
         private Optional<String> traceTopic = Optional.empty();
-        private ConsumerTimings timings = ConsumerTimings.DEFAULT;
 
         private Builder() {}
 
-        /** Addresses of the NameServers, {@code host:port;host:port}; see {@link ClientConnections}. */
+        @Override
         public Builder nameServers(String addresses) {
-            own.nameServers(addresses);
-            return this;
+            return super.nameServers(addresses);
         }
 
-        /** See {@link ClientConnections.Builder#credentials(Credentials)}. */
+        @Override
         public Builder credentials(Credentials credentials) {
-            own.credentials(credentials);
-            return this;
+            return super.credentials(credentials);
         }
 
-        /** See {@link ClientConnections.Builder#tls}. */
+        @Override
         public Builder tls(ClientTls settings) {
-            own.tls(settings);
-            return this;
+            return super.tls(settings);
         }
 
-        /** Connections shared with other consumers and producers; their owner closes them. */
-        public Builder connections(ClientConnections shared) {
-            connections = Optional.of(shared);
-            return this;
+        @Override
+        public Builder connections(ClientConnections connections) {
+            return super.connections(connections);
         }
 
-        /** The consumer group. */
+        @Override
         public Builder group(String name) {
-            group = requireNonNull(name, "name");
-            return this;
+            return super.group(name);
         }
 
-        /** All messages of the topic. */
+        @Override
         public Builder subscribe(String topic) {
-            return subscribe(topic, FilterExpression.ALL);
+            return super.subscribe(topic);
         }
 
-        /** Some messages of the topic. All members of a group must subscribe to the same. */
+        @Override
         public Builder subscribe(String topic, FilterExpression filter) {
-            requireNonNull(topic, "topic");
-            subscriptions.put(topic, requireNonNull(filter, "filter"));
-            return this;
+            return super.subscribe(topic, filter);
         }
 
         /** Called for one message at a time, on many threads at once. */
@@ -407,10 +386,9 @@ public final class PushConsumer implements AutoCloseable {
             return this;
         }
 
-        /** Where a group starts in a queue that it has no progress in; at the end unless set. */
+        @Override
         public Builder consumeFrom(ConsumeFrom rule) {
-            consumeFrom = requireNonNull(rule, "rule");
-            return this;
+            return super.consumeFrom(rule);
         }
 
         /** Starts with messages stored since then, in queues the group has no progress in. */
@@ -498,13 +476,9 @@ public final class PushConsumer implements AutoCloseable {
             return this;
         }
 
-        /**
-         * Maximum size of decompressed bodies; 32 MiB. Larger or damaged bodies are delivered as
-         * stored, with {@link MessageExt#isCompressed} true.
-         */
+        @Override
         public Builder maxBodyBytes(int bytes) {
-            maxBodyBytes = bytes;
-            return this;
+            return super.maxBodyBytes(bytes);
         }
 
         /**
@@ -527,32 +501,22 @@ public final class PushConsumer implements AutoCloseable {
             return this;
         }
 
-        Builder timings(ConsumerTimings wanted) {
-            timings = wanted;
-            return this;
-        }
-
-        /**
-         * Creates and starts the consumer. Waits briefly for routes and brokers, but does not fail
-         * without them.
-         *
-         * @throws ClientConfigException if a setting is missing or invalid, or a broker can't apply
-         *     a filter
-         */
+        @Override
         public PushConsumer build() {
             PushConsumerConfig config = config();
             Optional<LocalOffsets> localOffsets = localOffsets();
             try {
                 return new PushConsumer(
                         config,
-                        timings,
-                        InterceptedListener.of(group, interceptors, listener),
+                        this,
+                        InterceptedListener.of(
+                                config.group(),
+                                Stream.concat(telemetry.stream(), interceptors.stream()).toList(),
+                                listener),
                         new ReceivedMessages(maxBodyBytes),
                         localOffsets,
-                        traceTopic,
-                        evictions,
-                        own.name("consumer-" + group).buildUnless(connections),
-                        connections.isEmpty());
+                        connect(),
+                        ownsConnections());
             } catch (RuntimeException e) {
                 localOffsets.ifPresent(LocalOffsets::close);
                 throw e;
@@ -572,6 +536,7 @@ public final class PushConsumer implements AutoCloseable {
         }
 
         private PushConsumerConfig config() {
+            String group = groupName();
             if (listener == null) {
                 throw new ClientConfigException(
                         "consumer of group '"
@@ -580,6 +545,9 @@ public final class PushConsumer implements AutoCloseable {
             }
             if (evictions.isPresent()) {
                 LiteSubscriptions.requireOneParent(group, subscriptions);
+            }
+            if (invisibleTime.isPresent()) {
+                requireNoQueueListener();
             }
             boolean isInOrder = isOrderly || evictions.isPresent();
             return new PushConsumerConfig(
@@ -605,6 +573,7 @@ public final class PushConsumer implements AutoCloseable {
             if (model != MessageModel.BROADCASTING) {
                 return Optional.empty();
             }
+            String group = groupName();
             Path directory =
                     offsetDirectory.orElseThrow(
                             () ->

@@ -2,7 +2,6 @@ package io.apogeemq.client.consumer;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.client.compress.BodyCodec;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.Durations;
 import io.apogeemq.client.error.BrokerRefusedException;
@@ -11,11 +10,9 @@ import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.ConsumeFrom;
-import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.tls.ClientTls;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +48,7 @@ import java.util.function.Consumer;
  * <p>Threads: safe for any thread; each message goes to one receiving thread. Owns the connections
  * unless they are shared.
  */
-public final class SimpleConsumer implements AutoCloseable {
+public final class SimpleConsumer extends GroupConsumer {
     private final ReceivedMessages received;
     private final GroupMember member;
     private final PopSources sources;
@@ -61,23 +58,24 @@ public final class SimpleConsumer implements AutoCloseable {
 
     private SimpleConsumer(
             Builder from,
+            String group,
             PopStyle style,
             ReceivedMessages received,
-            ClientConnections connections) {
+            ClientConnections connections,
+            boolean ownsConnections) {
         this.received = received;
         this.requests = new OpenRequests(connections.requestTimeout());
         this.member =
                 GroupMember.thatOnlyPops(
-                        from.group,
+                        group,
                         from.consumeFrom,
                         from.subscriptions,
+                        from.observersOf(this),
                         connections,
-                        from.connections.isEmpty());
+                        ownsConnections);
         this.lite = from.evictions.map(it -> new LiteSubscriptions(member, it));
-        lite.ifPresent(it -> member.closeBeforeConnections(it::close));
-        member.start(new OperatorRequests(member, Map.of(), Optional.empty(), lite));
-        lite.ifPresent(LiteSubscriptions::start);
-        this.sources = new PopSources(member, style, lite);
+        this.sources = member.popFrom(style, lite);
+        start(Map.of(), Optional.empty());
     }
 
     /** Creates a builder with default settings. */
@@ -85,9 +83,14 @@ public final class SimpleConsumer implements AutoCloseable {
         return new Builder();
     }
 
-    /** The consumer group. */
-    public String group() {
-        return member.settings().group();
+    @Override
+    GroupMember member() {
+        return member;
+    }
+
+    @Override
+    Optional<LiteSubscriptions> lite() {
+        return lite;
     }
 
     /**
@@ -97,11 +100,6 @@ public final class SimpleConsumer implements AutoCloseable {
      */
     public LiteSubscriptions liteTopics() {
         return LiteSubscriptions.required(lite);
-    }
-
-    /** The client id of this consumer. */
-    public String clientId() {
-        return member.connections().clientId();
     }
 
     /**
@@ -115,7 +113,7 @@ public final class SimpleConsumer implements AutoCloseable {
     public List<LeasedMessage> receive(int maxMessages, Duration timeout)
             throws InterruptedException {
         PushConsumerConfig.require("maxMessages", maxMessages, 1, PopStyle.MAX_MESSAGES);
-        requireOpen();
+        member.requireOpen();
         long began = System.nanoTime();
         long timeoutNanos = Durations.bounded(timeout).toNanos();
         List<Lease> leases = List.of();
@@ -136,6 +134,7 @@ public final class SimpleConsumer implements AutoCloseable {
         for (Lease lease : leases) {
             messages.add(new LeasedMessage(received.plain(lease.message()), lease));
         }
+        member.observers().received(messages.stream().map(LeasedMessage::message).toList(), began);
         return messages;
     }
 
@@ -152,8 +151,10 @@ public final class SimpleConsumer implements AutoCloseable {
 
     /** As {@link #ack}, without waiting. The future completes on an io thread: don't block there. */
     public CompletableFuture<Void> ackAsync(LeasedMessage message) {
-        requireOpen();
-        return requests.add(message.lease().ack());
+        member.requireOpen();
+        CompletableFuture<Void> outcome = requests.add(message.lease().ack());
+        member.observers().acknowledging(message.message(), outcome);
+        return outcome;
     }
 
     /**
@@ -171,7 +172,7 @@ public final class SimpleConsumer implements AutoCloseable {
                 TimeUnit.MILLISECONDS.convert(invisibleTime),
                 0,
                 PopStyle.MAX_INVISIBLE_TIME.toMillis());
-        requireOpen();
+        member.requireOpen();
         return requests.add(message.lease().extend(invisibleTime));
     }
 
@@ -214,75 +215,52 @@ public final class SimpleConsumer implements AutoCloseable {
         }
     }
 
-    private void requireOpen() {
-        if (member.isClosed()) {
-            throw new ClientClosedException("consumer of group '" + group() + "'");
-        }
-    }
-
     /** Settings of a simple consumer. Threads: confined to its creator. */
-    public static final class Builder {
-        private Optional<ClientConnections> connections = Optional.empty();
-        private final ClientConnections.Builder own = ClientConnections.builder();
-        private String group = "";
-        private final Map<String, FilterExpression> subscriptions = new LinkedHashMap<>();
-        private ConsumeFrom consumeFrom = ConsumeFrom.CONSUME_FROM_LAST_OFFSET;
+    public static final class Builder extends ConsumerBuilder<Builder, SimpleConsumer> {
         private Duration invisibleTime = PopStyle.DEFAULT_INVISIBLE_TIME;
         private boolean isOrderly;
         private Optional<Consumer<String>> evictions = Optional.empty(); // empty: not lite
-        private int maxBodyBytes = BodyCodec.DEFAULT_MAX_BYTES;
 
         private Builder() {}
 
-        /** Addresses of the NameServers, {@code host:port;host:port}; see {@link ClientConnections}. */
+        @Override
         public Builder nameServers(String addresses) {
-            own.nameServers(addresses);
-            return this;
+            return super.nameServers(addresses);
         }
 
-        /** See {@link ClientConnections.Builder#credentials(Credentials)}. */
+        @Override
         public Builder credentials(Credentials credentials) {
-            own.credentials(credentials);
-            return this;
+            return super.credentials(credentials);
         }
 
-        /** See {@link ClientConnections.Builder#tls}. */
+        @Override
         public Builder tls(ClientTls settings) {
-            own.tls(settings);
-            return this;
+            return super.tls(settings);
         }
 
-        /** Connections shared with other consumers and producers; their owner closes them. */
-        public Builder connections(ClientConnections shared) {
-            connections = Optional.of(shared);
-            return this;
+        @Override
+        public Builder connections(ClientConnections connections) {
+            return super.connections(connections);
         }
 
-        /** The consumer group. */
+        @Override
         public Builder group(String name) {
-            group = requireNonNull(name, "name");
-            return this;
+            return super.group(name);
         }
 
-        /** All messages of the topic. */
+        @Override
         public Builder subscribe(String topic) {
-            return subscribe(topic, FilterExpression.ALL);
+            return super.subscribe(topic);
         }
 
-        /** Some messages of the topic. All members of a group must subscribe to the same. */
+        @Override
         public Builder subscribe(String topic, FilterExpression filter) {
-            requireNonNull(topic, "topic");
-            subscriptions.put(topic, requireNonNull(filter, "filter"));
-            return this;
+            return super.subscribe(topic, filter);
         }
 
-        /**
-         * Where a group starts in a queue that it has no progress in: at the first message, or (default)
-         * at the end as it is at the group's first receive.
-         */
+        @Override
         public Builder consumeFrom(ConsumeFrom rule) {
-            consumeFrom = requireNonNull(rule, "rule");
-            return this;
+            return super.consumeFrom(rule);
         }
 
         /** How long a received message is kept from the other members; 30 seconds, 100 ms to 12 hours. */
@@ -319,33 +297,27 @@ public final class SimpleConsumer implements AutoCloseable {
             return orderly();
         }
 
-        /**
-         * Maximum size of decompressed bodies; 32 MiB. Larger or damaged bodies are delivered as
-         * stored, with {@link MessageExt#isCompressed} true.
-         */
+        @Override
         public Builder maxBodyBytes(int bytes) {
-            maxBodyBytes = bytes;
-            return this;
+            return super.maxBodyBytes(bytes);
         }
 
-        /**
-         * Creates and starts the consumer. Waits briefly for routes and brokers, but does not fail
-         * without them.
-         *
-         * @throws ClientConfigException if a setting is missing or invalid, or a broker can't apply
-         *     a filter
-         */
+        @Override
         public SimpleConsumer build() {
+            String group = groupName();
             PushConsumerConfig.requireGroup(group);
             PushConsumerConfig.requireSubscriptions(group, subscriptions);
+            requireNoQueueListener();
             if (evictions.isPresent()) {
                 LiteSubscriptions.requireOneParent(group, subscriptions);
             }
             return new SimpleConsumer(
                     this,
+                    group,
                     new PopStyle(invisibleTime, isOrderly, consumeFrom),
                     new ReceivedMessages(maxBodyBytes),
-                    own.name("consumer-" + group).buildUnless(connections));
+                    connect(),
+                    ownsConnections());
         }
     }
 }

@@ -2,6 +2,7 @@ package io.apogeemq.client.producer;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.client.connection.ClientBuilder;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.Durations;
 import io.apogeemq.client.connection.Registration;
@@ -35,6 +36,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -534,10 +536,8 @@ public final class Producer implements AutoCloseable {
     }
 
     /** Settings of a producer. Threads: confined to its creator. */
-    public static final class Builder {
-        private final ClientConnections.Builder own = ClientConnections.builder();
-        private Optional<ClientConnections> shared = Optional.empty();
-        private String group = "";
+    public static final class Builder extends ClientBuilder<Builder> {
+
         private Duration sendTimeout = Duration.ofSeconds(3);
         private int retries = 2;
         private int maxMessageSize = 4 * 1024 * 1024;
@@ -552,39 +552,33 @@ public final class Producer implements AutoCloseable {
         private int maxBatchBytes = 256 * 1024;
         private Optional<String> traceTopic = Optional.empty();
         private final List<SendInterceptor> interceptors = new ArrayList<>();
+        private final List<SendInterceptor> telemetry = new ArrayList<>();
 
-        private Builder() {
-            own.name("apogeemq-producer");
-        }
+        private Builder() {}
 
-        /** See {@link ClientConnections.Builder#nameServers}. */
+        @Override
         public Builder nameServers(String addresses) {
-            own.nameServers(addresses);
-            return this;
+            return super.nameServers(addresses);
         }
 
-        /** See {@link ClientConnections.Builder#credentials(Credentials)}. */
+        @Override
         public Builder credentials(Credentials credentials) {
-            own.credentials(credentials);
-            return this;
+            return super.credentials(credentials);
         }
 
-        /** See {@link ClientConnections.Builder#tls}. */
+        @Override
         public Builder tls(ClientTls settings) {
-            own.tls(settings);
-            return this;
+            return super.tls(settings);
         }
 
-        /** Shares connections; the application closes them after this producer. */
+        @Override
         public Builder connections(ClientConnections connections) {
-            shared = Optional.of(connections);
-            return this;
+            return super.connections(connections);
         }
 
-        /** The producer group: the name of the sending application, one for all its instances. */
+        @Override
         public Builder group(String name) {
-            group = requireNonNull(name, "name");
-            return this;
+            return super.group(name);
         }
 
         /** Timeout of a send with all attempts; 3 seconds. */
@@ -703,6 +697,12 @@ public final class Producer implements AutoCloseable {
             return this;
         }
 
+        /** Adds metrics or spans; see {@link io.apogeemq.client.telemetry}. They see each message after all interceptors. */
+        public Builder telemetry(SendInterceptor added) {
+            telemetry.add(requireNonNull(added, "added"));
+            return this;
+        }
+
         /**
          * Starts the producer and loads the code that sends, which takes a moment in a fresh process.
          * It connects on the first send.
@@ -710,6 +710,7 @@ public final class Producer implements AutoCloseable {
          * @throws ClientConfigException if a setting is invalid
          */
         public Producer build() {
+            String group = groupName();
             if (group.isEmpty()) {
                 throw new ClientConfigException(
                         "no producer group; call group(\"name-of-the-application\")");
@@ -731,9 +732,10 @@ public final class Producer implements AutoCloseable {
                             traceTopic);
             return new Producer(
                     config,
-                    new SendInterceptors(interceptors),
-                    own.buildUnless(shared),
-                    shared.isEmpty());
+                    new SendInterceptors(
+                            Stream.concat(interceptors.stream(), telemetry.stream()).toList()),
+                    connect("apogeemq-producer"),
+                    ownsConnections());
         }
     }
 }

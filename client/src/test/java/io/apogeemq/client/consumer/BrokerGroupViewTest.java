@@ -6,6 +6,7 @@ import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
 import io.apogeemq.remoting.transport.EventLoops;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +38,8 @@ class BrokerGroupViewTest {
     void knowsEveryMemberThatAnyBrokerKnows() {
         steady.setMembers("a", "b");
         restarted.setMembers("c");
-        BrokerGroupView view = new BrokerGroupView(connections, "billing");
+        BrokerGroupView view =
+                new BrokerGroupView(connections, "billing", new Health("billing", List.of()));
 
         assertEquals(Set.of("a", "b", "c"), view.members(Set.of("orders", "missing")));
 

@@ -28,7 +28,11 @@ class GrowingRoutesTest {
                     .routeRefreshInterval(Duration.ofHours(1))
                     .build();
     private final GrowingRoutes growing =
-            new GrowingRoutes(connections.routes(), () -> Set.of("orders", RETRIES), clock);
+            new GrowingRoutes(
+                    connections.routes(),
+                    () -> Set.of("orders", RETRIES),
+                    connections.routes()::refresh,
+                    clock);
 
     @AfterEach
     void stop() {

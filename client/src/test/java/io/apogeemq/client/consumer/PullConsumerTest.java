@@ -57,7 +57,9 @@ class PullConsumerTest {
         assertEquals(offsets(0, 50), offsetsOf(poll(consumer, 50)));
         assertEquals(Map.of(Q0, 50L), consumer.positions());
         int wanted = PullSysFlag.SUSPEND | PullSysFlag.SUBSCRIPTION | PullSysFlag.PACKED;
-        assertEquals(wanted, broker.pulls.get(0).sysFlag());
+        await().until(() -> broker.pulls.size() >= 2);
+        assertEquals(wanted & ~PullSysFlag.SUSPEND, broker.pulls.get(0).sysFlag());
+        assertEquals(wanted, broker.pulls.get(1).sysFlag());
         assertEquals("*", broker.pulls.get(0).subscription());
     }
 

@@ -144,7 +144,7 @@ class PushConsumerTest {
         start(fromStart().listener(this::collect));
 
         await().until(() -> broker.pulls.size() >= 2);
-        int commits = PullSysFlag.SUSPEND | PullSysFlag.PACKED | PullSysFlag.COMMIT_OFFSET;
+        int commits = PullSysFlag.PACKED | PullSysFlag.COMMIT_OFFSET;
         assertEquals(commits, broker.pulls.get(0).sysFlag());
         assertEquals(1, broker.pulls.get(0).commitOffset());
         assertEquals(PullSysFlag.SUSPEND | PullSysFlag.PACKED, broker.pulls.get(1).sysFlag());
@@ -314,7 +314,8 @@ class PushConsumerTest {
         await().until(() -> broker.pulls.size() >= 2);
 
         PullMessageRequestHeader first = broker.pulls.get(0);
-        assertEquals(PullSysFlag.SUSPEND | PullSysFlag.PACKED, first.sysFlag());
+        assertEquals(PullSysFlag.PACKED, first.sysFlag(), "the first pull does not wait");
+        assertTrue(PullSysFlag.has(broker.pulls.get(1).sysFlag(), PullSysFlag.SUSPEND));
         assertEquals(15_000, first.suspendTimeoutMillis());
         assertEquals(1000, first.maxMsgNums());
         assertEquals(262_144, first.maxMsgBytes());

@@ -65,6 +65,27 @@ final class ForwardScenario {
         return "forwarded=" + bodies.size();
     }
 
+    /** For each message of the topic that is said first, sends a new one to the second, until something else is said. */
+    static String echo(Bench bench) throws Exception {
+        DefaultMQProducer producer = bench.producer();
+        DefaultMQPushConsumer consumer = bench.pushConsumer(bench.name("echo"));
+        consumer.subscribe(bench.nextLine(), "*");
+        String target = bench.nextLine();
+        MessageListenerConcurrently listener =
+                (messages, context) -> {
+                    try {
+                        producer.send(new Message(target, messages.get(0).getBody()));
+                        return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+                    } catch (Exception e) {
+                        throw new IllegalStateException("not echoed", e);
+                    }
+                };
+        consumer.registerMessageListener(listener);
+        consumer.start();
+        bench.nextLine();
+        return "";
+    }
+
     private static List<MessageExt> receiveEveryKind(Bench bench, DefaultMQProducer producer)
             throws Exception {
         String topic = bench.newTopic(1);

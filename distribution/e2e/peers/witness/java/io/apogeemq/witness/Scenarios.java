@@ -15,6 +15,7 @@ final class Scenarios {
         BY_NAME.put("send-selector", SendScenarios::selector);
         BY_NAME.put("send-new-topic", SendScenarios::newTopic);
         BY_NAME.put("send-on", ForwardScenario::run);
+        BY_NAME.put("echo", ForwardScenario::echo);
         BY_NAME.put("push-concurrent", PushScenarios::concurrent);
         BY_NAME.put("push-orderly", PushScenarios::orderly);
         BY_NAME.put("push-broadcast", PushScenarios::broadcast);

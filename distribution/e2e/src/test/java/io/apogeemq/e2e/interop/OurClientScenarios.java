@@ -15,13 +15,16 @@ import io.apogeemq.client.admin.Messages;
 import io.apogeemq.client.admin.NotFoundException;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.FilterExpression;
+import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.consumer.PullConsumer;
 import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;
 import io.apogeemq.client.producer.SendReceipt;
 import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
@@ -47,11 +50,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What applications do with our client library; the same on whosever servers. */
 abstract class OurClientScenarios extends BatchScenarios {
@@ -91,6 +97,44 @@ abstract class OurClientScenarios extends BatchScenarios {
                         "body " + message.property("number").orElseThrow(),
                         new String(message.body(), UTF_8));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRunningConsumerChangesItsFilterAndRetriesAfterADuration(boolean pops)
+            throws InterruptedException {
+        String topic = clients.newTopic(1);
+        PushConsumer.Builder builder =
+                PushConsumer.builder()
+                        .nameServers(servers().nameServers())
+                        .group(topic)
+                        .subscribe(topic, FilterExpression.tags("paid"))
+                        .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET);
+        List<Integer> attempts = new CopyOnWriteArrayList<>();
+        MessageListener listener =
+                message -> {
+                    attempts.add(message.reconsumeTimes());
+                    return attempts.size() == 1
+                            ? ConsumeResult.retryAfter(Duration.ofMillis(300))
+                            : ConsumeResult.SUCCESS;
+                };
+        try (PushConsumer consumer =
+                        (pops ? builder.pop().orderly(listener) : builder.listener(listener))
+                                .build();
+                SimpleConsumer idle =
+                        SimpleConsumer.builder()
+                                .nameServers(servers().nameServers())
+                                .group(topic + "-idle")
+                                .subscribe(topic)
+                                .build()) {
+            consumer.awaitReady(Deadline.LONG);
+            idle.awaitReady(Deadline.LONG);
+
+            consumer.subscribe(topic, FilterExpression.tags("paid || refunded"));
+            clients.producer().send(Message.builder(topic).tags("refunded").body("m").build());
+
+            Deadline.await(() -> attempts.equals(List.of(0, 1)), attempts::toString);
         }
     }
 

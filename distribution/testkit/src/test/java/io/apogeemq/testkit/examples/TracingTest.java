@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.telemetry.OpenTelemetrySpans;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.testkit.EmbeddedBroker;
 import io.apogeemq.testkit.WithEmbeddedBroker;
@@ -35,7 +36,7 @@ class TracingTest {
                         .nameServers(broker.nameServerAddress())
                         .group("billing")
                         .subscribe("orders")
-                        .interceptor(Tracing.ofListeners(telemetry))
+                        .telemetry(OpenTelemetrySpans.of(telemetry))
                         .listener(
                                 message -> {
                                     inListener.complete(Span.current().getSpanContext());
@@ -50,7 +51,7 @@ class TracingTest {
                                 .nameServers(broker.nameServerAddress())
                                 .group("shop")
                                 .sendTimeout(Duration.ofSeconds(30))
-                                .interceptor(Tracing.ofSends(telemetry))
+                                .telemetry(OpenTelemetrySpans.of(telemetry))
                                 .build()) {
             producer.send(Message.builder("orders").body("paid").build());
             inListener.get(30, SECONDS);
