@@ -278,7 +278,7 @@ public final class Replication implements AutoCloseable {
                         isSynchronous,
                         true);
         boolean hasLost =
-                !isEqual
+                ticket == AttachReplicaResponseHeader.NO_TICKET
                         && hasLost(
                                 shared < marks.size()
                                         ? marks.get(shared).endOffset()

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sequences that few seeds of {@link MishapsTest} play. After each, the cluster must heal and keep the same promises. */
@@ -256,8 +257,9 @@ class ScriptedMishapsTest {
         }
     }
 
-    @Test
-    void anAsynchronousSlaveKeepsAFileFromTheMiddleOfItsMastersLog() {
+    @ParameterizedTest
+    @EnumSource(names = {"LOST_FILE", "SHORTENED_FILE"})
+    void anAsynchronousSlaveKeepsAFileFromTheMiddleOfItsMastersLog(DamagedLogs.Kind kind) {
         MishapScenario.play(
                 new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
                 it -> {
@@ -265,7 +267,7 @@ class ScriptedMishapsTest {
                     long third = it.fillLog(3);
                     it.pass(1);
                     it.mishaps.damage(
-                            it.deployment.master(), LOST_FILE, second, 0, Timeline.SECOND);
+                            it.deployment.master(), kind, second, 60_000, Timeline.SECOND);
                     it.mishaps.damage(
                             it.deployment.active().slaves().get(0), LOST_FILE, third, 0, 0);
                 });
