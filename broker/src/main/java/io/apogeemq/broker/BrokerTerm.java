@@ -61,6 +61,7 @@ import io.apogeemq.broker.storage.LossFeature;
 import io.apogeemq.broker.storage.RetentionFeature;
 import io.apogeemq.broker.storage.StorageFeature;
 import io.apogeemq.broker.storage.backup.BackupFeature;
+import io.apogeemq.broker.subscription.SubscriptionFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.broker.topic.growth.GrowthFeature;
 import io.apogeemq.broker.transaction.TransactionFeature;
@@ -178,9 +179,17 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var waiting = delays.timers().map(it -> new Needs(transactions.open(), it::count));
             new SendFeature(core, () -> config.send(), flow, waiting);
             new RetryFeature(core, delays);
-            pulls = new PullFeature(core, () -> config.pull(), flow, replication::slavesRead);
+            var subscriptions = new SubscriptionFeature(core);
+            pulls =
+                    new PullFeature(
+                            core,
+                            subscriptions.sieves(),
+                            () -> config.pull(),
+                            flow,
+                            replication::slavesRead);
             lite = new LiteFeature(core, pulls);
             var pops = new PopFeature(core, delays, flow, pulls, lite);
+            subscriptions.settleWith(delays, pops::retryTopicForRedrive);
             var letters = new DeadLetterFeature(core).table();
             var copyJobs = new CopyJobFeature(core, delays, pops, letters);
             new LongRetentions(core, archive, new RetentionFeature(core, copyJobs).retentions());

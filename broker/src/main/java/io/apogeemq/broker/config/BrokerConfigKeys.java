@@ -166,6 +166,14 @@ public final class BrokerConfigKeys {
                     .range(1, Long.MAX_VALUE)
                     .means("a client without heartbeat for this long is removed")
                     .build();
+    public static final ConfigKey SUBSCRIPTION_WAIT_TIME =
+            ConfigKey.duration("subscriptionWaitTime", TimeUnit.MILLISECONDS)
+                    .defaultsTo(600_000)
+                    .range(0, 86_400_000)
+                    .reloadable()
+                    .means(
+                            "if the members of a group have different subscriptions: how long an ordered queue waits for the member that wants its next message, and how long messages are kept for a member that has left")
+                    .build();
     public static final ConfigKey FLUSH_CONSUMER_OFFSET_INTERVAL =
             ConfigKey.duration("flushConsumerOffsetInterval", TimeUnit.MILLISECONDS)
                     .defaultsTo(5_000)
@@ -382,6 +390,7 @@ public final class BrokerConfigKeys {
                         .add(TRACE_TOPIC_ENABLE, MSG_TRACE_TOPIC_NAME)
                         .add(AUTO_CREATE_SUBSCRIPTION_GROUP, NOTIFY_CONSUMER_IDS_CHANGED_ENABLE)
                         .add(CHANNEL_EXPIRED_TIMEOUT, FLUSH_CONSUMER_OFFSET_INTERVAL)
+                        .add(SUBSCRIPTION_WAIT_TIME)
                         .section("Sending and pulling")
                         .add(BROKER_PERMISSION, REGION_ID, TRACE_ON, MAX_MESSAGE_SIZE)
                         .add(STORE_REPLY_MESSAGE_ENABLE, MAX_LIGHT_QUEUES)

@@ -2,15 +2,22 @@ package io.apogeemq.broker.group;
 
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.MessageModel;
+import io.apogeemq.common.group.TopicSets;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.transport.Connection;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * A snapshot of the connected members of a consumer group and their subscriptions.
@@ -80,6 +87,30 @@ public final class ConsumerGroup {
         return subscriptions.get(topic);
     }
 
+    /** A subscription that wants all that any member wants of a topic, or null if none has one. */
+    public SubscriptionData widestOrNull(String topic) {
+        List<SubscriptionData> all =
+                members.values().stream()
+                        .map(it -> it.subscriptions().get(topic))
+                        .filter(Objects::nonNull)
+                        .toList();
+        if (all.stream().allMatch(it -> isSameExpression(it, all.get(0)))) {
+            return subscriptions.get(topic);
+        }
+        List<String> tags =
+                all.stream()
+                        .map(it -> it.isTagType() ? it.normalExpression() : SubscriptionData.ALL)
+                        .distinct()
+                        .sorted()
+                        .toList();
+        String union =
+                tags.contains(SubscriptionData.ALL)
+                        ? SubscriptionData.ALL
+                        : String.join(" || ", tags);
+        return new SubscriptionData(
+                topic, union, SubscriptionData.TAG, 0, Set.of(), Set.of(), false);
+    }
+
     /** The subscription of one member to a topic, or null if it has none. */
     public SubscriptionData subscriptionOrNull(Connection connection, String topic) {
         ConsumerMember member = members.get(connection);
@@ -121,11 +152,7 @@ public final class ConsumerGroup {
 
     /** The distinct client ids of the members, sorted. */
     public List<String> clientIds() {
-        TreeSet<String> ids = new TreeSet<>();
-        for (ConsumerMember member : members.values()) {
-            ids.add(member.clientId());
-        }
-        return List.copyOf(ids);
+        return clientIds(any -> true);
     }
 
     /** The client id of a connection; empty before its first heartbeat. */
@@ -133,7 +160,7 @@ public final class ConsumerGroup {
         return Optional.ofNullable(members.get(connection)).map(ConsumerMember::clientId);
     }
 
-    ConsumerMember memberOrNull(Connection connection) {
+    public ConsumerMember memberOrNull(Connection connection) {
         return members.get(connection);
     }
 
@@ -171,7 +198,74 @@ public final class ConsumerGroup {
 
     static boolean isSameExpression(SubscriptionData one, SubscriptionData other) {
         return one.expressionType().equals(other.expressionType())
-                && one.subString().equals(other.subString());
+                && (one.subString().equals(other.subString())
+                        || one.normalExpression().equals(other.normalExpression()));
+    }
+
+    /** The topics that members filter differently. Members that differ in anything also do so in the retry topic. */
+    public Set<String> disputedTopics() {
+        String retries = GroupName.retryTopic(name);
+        Set<String> disputed = new TreeSet<>();
+        ConsumerMember firstRetrying = null;
+        for (ConsumerMember member : members.values()) {
+            if (member.isBroadcasting()) {
+                continue;
+            }
+            for (SubscriptionData own : member.subscriptions().values()) {
+                if (!isSameExpression(own, subscriptions.get(own.topic()))) {
+                    disputed.add(own.topic());
+                }
+            }
+            if (member.subscriptions().containsKey(retries)) {
+                firstRetrying = firstRetrying == null ? member : firstRetrying;
+                if (!agree(firstRetrying, member)) {
+                    disputed.add(retries);
+                }
+            }
+        }
+        return disputed;
+    }
+
+    /** Whether members have different topics, and any two have either the same topics or none in common. */
+    public boolean isSplitByTopic() {
+        return members.values().stream()
+                        .anyMatch(it -> it.subscriptions().size() < subscriptions.size())
+                && TopicSets.areSplit(members.values().stream().map(this::topicsOf).toList());
+    }
+
+    /** The sorted ids of the members among which a client divides the queues of all its topics. */
+    List<String> clientIdsFor(Connection asking) {
+        ConsumerMember member = members.get(asking);
+        if (member == null || !isSplitByTopic()) {
+            return clientIds();
+        }
+        Set<String> topics = topicsOf(member);
+        return clientIds(it -> topicsOf(it).equals(topics));
+    }
+
+    /** The same for one topic. A member without subscriptions may read any. */
+    List<String> clientIdsFor(Connection asking, String topic) {
+        return TopicName.isRetry(topic) || subscriptionOrNull(asking, topic) == null
+                ? clientIdsFor(asking)
+                : clientIds(
+                        it ->
+                                it.subscriptions().isEmpty()
+                                        || it.subscriptions().containsKey(topic));
+    }
+
+    private List<String> clientIds(Predicate<ConsumerMember> which) {
+        return members.values().stream()
+                .filter(which)
+                .map(ConsumerMember::clientId)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private Set<String> topicsOf(ConsumerMember member) {
+        Set<String> topics = new HashSet<>(member.subscriptions().keySet());
+        topics.remove(GroupName.retryTopic(name));
+        return topics;
     }
 
     /** The ids of two members with different subscriptions, or an empty text. */

@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +45,7 @@ public final class ConsumerGroups {
     private final LogThrottle disagreements;
     private final ConcurrentMap<String, ConsumerGroup> groups = new ConcurrentHashMap<>();
     private final Memberships memberships = new Memberships();
+    private volatile Consumer<String> watcher = group -> {};
 
     /**
      * Without groups.
@@ -61,6 +63,12 @@ public final class ConsumerGroups {
     public ConsumerGroup find(String group) {
         ConsumerGroup found = groups.get(group);
         return found == null ? ConsumerGroup.EMPTY : found;
+    }
+
+    /** Sets who is told the name of each group, now and after every change of a member. It must not block. */
+    public void watch(Consumer<String> changed) {
+        watcher = changed;
+        groups.keySet().forEach(changed);
     }
 
     /** The groups with connected members. */
@@ -138,7 +146,12 @@ public final class ConsumerGroups {
                             if (replaced != null) {
                                 replaced.charge().release();
                             }
-                            isChanged[0] = replaced == null || !after.hasSameSubscriptions(before);
+                            isChanged[0] =
+                                    replaced == null
+                                            || !after.hasSameSubscriptions(before)
+                                            || !replaced.subscriptions()
+                                                    .keySet()
+                                                    .equals(member.subscriptions().keySet());
                             if (before.hasMembers()) {
                                 logChangeOfKind(before, after);
                             }
@@ -148,6 +161,7 @@ public final class ConsumerGroups {
             connectionClosed(client.connection());
             return;
         }
+        watcher.accept(name);
         if (isChanged[0]) {
             log.info(
                     "consumer joined or changed its subscription group={} clientId={} peer={} members={}",
@@ -176,14 +190,16 @@ public final class ConsumerGroups {
 
     private void warnOfDisagreement(ConsumerGroup group) {
         String who = group.disagreement();
-        if (who.isEmpty()) {
+        if (who.isEmpty() || group.isBroadcasting()) {
             return;
         }
         long suppressed = disagreements.pass();
         if (suppressed != LogThrottle.SUPPRESSED) {
             log.warn(
-                    "members of one group have different subscriptions, a member may get messages that it does"
-                            + " not want; give all members the same subscriptions group={}"
+                    "members of one group have different subscriptions: messages that reach a member"
+                            + " which does not want them wait until all agree, or else become dead letters; if"
+                            + " their topics overlap in part, some queues are not read; finish the deployment,"
+                            + " or give each application its own group group={}"
                             + " members={} suppressed={}",
                     group.name(),
                     who,
@@ -219,6 +235,7 @@ public final class ConsumerGroups {
             return;
         }
         before[0].memberOrNull(connection).charge().release();
+        watcher.accept(name);
         log.info(
                 "consumer removed group={} clientId={} peer={} reason={} members={}",
                 name,

@@ -45,7 +45,7 @@ public final class ConsumerListProcessor {
     /** Handles GET_CONSUMER_LIST_BY_GROUP. Clients keep their queues if the list is empty. */
     public void list(RemotingCommand request, Reply reply) {
         String group = request.fields().as(ConsumerGroupHeader.class).consumerGroup();
-        List<String> clientIds = consumers.find(group).clientIds();
+        List<String> clientIds = consumers.find(group).clientIdsFor(reply.connection());
         if (clientIds.isEmpty()) {
             reply.fail(ResponseCode.SYSTEM_ERROR, "no consumer for this group, " + group);
             return;

@@ -20,6 +20,7 @@ import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.transport.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -63,14 +64,19 @@ public final class ServerRebalance {
                                                         + "' is not known here: use AVG or"
                                                         + " AVG_BY_CIRCLE"));
         routes.find(asked.topic())
-                .thenAccept(route -> reply.succeedWith(answer(asked, allocation, route)));
+                .thenAccept(
+                        route ->
+                                reply.succeedWith(
+                                        answer(asked, reply.connection(), allocation, route)));
     }
 
     private QueryAssignmentResponseBody answer(
             QueryAssignmentRequestBody asked,
+            Connection asking,
             QueueAllocation allocation,
             Optional<TopicRouteData> route) {
-        List<String> clients = consumers.find(asked.consumerGroup()).clientIds();
+        List<String> clients =
+                consumers.find(asked.consumerGroup()).clientIdsFor(asking, asked.topic());
         int index = clients.indexOf(asked.clientId());
         if (index < 0 || route.isEmpty()) {
             return new QueryAssignmentResponseBody(Optional.empty());

@@ -3,6 +3,7 @@ package io.apogeemq.broker.lag;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OpenMessages;
+import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.offset.QueueStanding;
 import io.apogeemq.broker.offset.Reader;
 import io.apogeemq.broker.topic.TopicConfigs;
@@ -36,12 +37,28 @@ final class QueueCounts {
             long putOff,
             long oldest,
             long firstReady,
-            long taken) {}
+            long taken) {
+
+        Open with(Progress.Aside aside) {
+            long first = at.within(aside.first());
+            return aside.messages() == 0
+                    ? this
+                    : new Open(
+                            at,
+                            ready + aside.messages(),
+                            inFlight,
+                            putOff,
+                            Math.min(oldest, first),
+                            Math.min(firstReady, first),
+                            taken);
+        }
+    }
 
     private final MessageStore store;
     private final ConsumerOffsets offsets;
     private final String group;
     private final String topic;
+    private final Progress progress;
     private final Reader reader;
     private final WantedMessages.Counter counter;
     private final boolean isOnline;
@@ -54,7 +71,8 @@ final class QueueCounts {
         this.offsets = core.offsets().committed();
         this.group = group;
         this.topic = config.topicName();
-        this.reader = core.progress().of(group, topic);
+        this.progress = core.progress();
+        this.reader = progress.of(group, topic);
         this.counter = reader.isSummed() ? WantedMessages.Counter.ALL : counter;
         this.isOnline = core.groups().consumers().find(group).hasMembers();
         this.mirroredBelow = topics.mirroredBelow(topic);
@@ -100,7 +118,7 @@ final class QueueCounts {
         Open open = open(queueId);
         QueueStanding at = open.at;
         long taken = at.within(at.end() - open.ready);
-        return at.open().isEmpty()
+        return at.open().isEmpty() && open.oldest >= at.next()
                 ? progress(at, queueId, at.next(), open.taken)
                 : progress(at, queueId, at.within(taken - open.inFlight), taken);
     }
@@ -121,9 +139,11 @@ final class QueueCounts {
                 queueId < mirroredBelow.size()
                         ? QueueStanding.of(mirroredBelow.get(queueId), store, topic, queueId)
                         : reader.standing(queueId);
-        return at.open()
-                .map(leases -> popped(at, queueId, leases))
-                .orElseGet(() -> pulled(at, queueId));
+        Open open =
+                at.open()
+                        .map(leases -> popped(at, queueId, leases))
+                        .orElseGet(() -> pulled(at, queueId));
+        return open.with(progress.aside(group, topic, queueId));
     }
 
     private Open pulled(QueueStanding at, int queueId) {

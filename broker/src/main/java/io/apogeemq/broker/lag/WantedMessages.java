@@ -81,7 +81,7 @@ final class WantedMessages {
 
     /** Notes the filter that the members have now, if there are any. */
     void remember(String group, String topic) {
-        SubscriptionData now = consumers.find(group).subscriptionOrNull(topic);
+        SubscriptionData now = consumers.find(group).widestOrNull(topic);
         if (now == null) {
             return;
         }

@@ -34,12 +34,19 @@ import io.apogeemq.store.MessageReads;
  * <p>Threads: safe for any thread. Hot: no lock and no allocation, unless an offset goes back.
  */
 public final class ClientOffsets {
+    /** Is told of a client that asks for its group's offset; must not block. */
+    public interface QueryListener {
+        void onQuery(String group, String topic, int queueId, Connection client);
+    }
+
     private final ConsumerOffsets offsets;
     private final LogTruncation truncation;
     private final ConsumerGroups consumers;
     private final MessageReads store;
     private final Leadership leadership;
     private final boolean isMaster;
+    private QueryListener queries =
+            (group, topic, queueId, client) -> {}; // set before the ports open
 
     ClientOffsets(
             ConsumerOffsets offsets,
@@ -56,6 +63,10 @@ public final class ClientOffsets {
         this.isMaster = isMaster;
     }
 
+    public void onQuery(QueryListener listener) {
+        queries = listener;
+    }
+
     /** Whether consumers may come from another master, or go to one, whose offsets name other messages. */
     public boolean mayBelongToAnotherLog() {
         return leadership.mayBeReplacedUncleanly();
@@ -63,6 +74,7 @@ public final class ClientOffsets {
 
     /** The committed offset for a client that may be taking the queue, or {@link ConsumerOffsets#NO_OFFSET}. */
     long query(String group, String topic, int queueId, Connection client) {
+        queries.onQuery(group, topic, queueId, client);
         QueuePosition position = offsets.position(group, topic, queueId);
         if (position != null) {
             if (!position.isHeldBy(client.remoteAddress())) { // else it may have fetched messages

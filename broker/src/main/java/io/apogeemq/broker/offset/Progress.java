@@ -39,6 +39,10 @@ public final class Progress {
             return Stream.empty();
         }
 
+        default Stream<Aside> aside(String group, String topic, int queueId) {
+            return Stream.empty();
+        }
+
         /** Where groups stand in other queues that lead to the messages of a topic. */
         default Stream<Place> placesIn(String topic) {
             return Stream.empty();
@@ -47,6 +51,16 @@ public final class Progress {
 
     /** The first message of a stored queue that a group has not finished. It may have expired. */
     public record Place(String group, String topic, int queueId, long offset) {}
+
+    /** Messages of a queue that a group has passed and still has to get, and the offset of the first. */
+    public record Aside(long messages, long first) {
+
+        private static final Aside NONE = new Aside(0, Long.MAX_VALUE);
+
+        private Aside plus(Aside other) {
+            return new Aside(messages + other.messages, Math.min(first, other.first));
+        }
+    }
 
     private final ConsumerOffsets offsets;
     private final ConsumerGroups consumers;
@@ -69,6 +83,10 @@ public final class Progress {
         return kept(it -> it.readerOf(group, topic).stream())
                 .findFirst()
                 .orElseGet(() -> new OffsetReader(offsets, store, group, topic));
+    }
+
+    public Aside aside(String group, String topic, int queueId) {
+        return kept(it -> it.aside(group, topic, queueId)).reduce(Aside.NONE, Aside::plus);
     }
 
     /** The groups that may have progress. */

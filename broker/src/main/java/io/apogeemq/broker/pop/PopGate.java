@@ -9,6 +9,7 @@ import io.apogeemq.broker.flow.ReadQuotas;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.pull.PullChecks;
 import io.apogeemq.broker.pull.PullConfig;
+import io.apogeemq.broker.subscription.Sieves;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.config.ConfigValues;
@@ -276,6 +277,10 @@ final class PopGate {
     /** How often a pop has found no room. */
     long timesAtLimit() {
         return atLimit.sum();
+    }
+
+    Sieves sieves() {
+        return checks.sieves();
     }
 
     PullConfig config() {

@@ -5,6 +5,7 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.pull.Reads;
+import io.apogeemq.broker.subscription.Sieve;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.TopicConfig;
@@ -82,6 +83,7 @@ final class PopProcessor implements RequestProcessor {
             throw RequestRefused.invalid("a one-way pop would lease messages to nobody");
         }
         Ask ask = parts.gate().ask(header);
+        parts.gate().sieves().onPop(header, reply.connection());
         new Pop(header, ask, choice, reply).run(false);
     }
 
@@ -132,7 +134,8 @@ final class PopProcessor implements RequestProcessor {
                             room,
                             mayBlock);
             topic.notePop(now);
-            try {
+            try (Sieve sieve = parts.gate().sieves().ofPopOrNull(header, reply().connection())) {
+                round.readThrough(sieve);
                 choice.fill(round, topic, config, mayBlock);
             } catch (RuntimeException e) {
                 round.failed(e); // what it has leased must still be sent

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.offset.ConsumerOffsets;
+import io.apogeemq.broker.subscription.Sieve;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.store.MessageStore;
@@ -35,6 +36,7 @@ final class Round {
     private final int maxBytes;
     private final boolean mayBlock;
 
+    private Sieve sieve; // null unless the members of the group differ
     private int maxNew;
     private long rest;
 
@@ -61,6 +63,10 @@ final class Round {
         this.maxBytes = maxBytes;
         this.maxNew = maxNew;
         this.mayBlock = mayBlock;
+    }
+
+    void readThrough(Sieve sieveOrNull) {
+        sieve = sieveOrNull;
     }
 
     /** Messages that are left for other pops. */
@@ -268,12 +274,28 @@ final class Round {
                         from,
                         messages,
                         bytes,
-                        queue.ownOf(ask.filter()));
+                        queue.ownOf(sieve == null ? ask.filter() : sieve.filter()));
         try {
-            return noted(store.queues().readPastLoss(read, mayBlock));
+            QueueRead result =
+                    sieve == null
+                            ? store.queues().readPastLoss(read, mayBlock)
+                            : sieve.read(read, mayBlock);
+            if (Later.FOR_ANOTHER_READER.equals(result)) {
+                queue.offer();
+            }
+            return noted(result);
         } catch (RuntimeException e) {
             return failed(e);
         }
+    }
+
+    /** The message of a lease that has returned, perhaps from a member with another filter. */
+    private QueueRead readReturned(PopQueue queue, long offset) {
+        return sieve == null
+                ? readAt(queue, offset)
+                : noted(
+                        sieve.readLeased(
+                                ReadRequest.one(queue.topic(), queue.queueId(), offset), mayBlock));
     }
 
     /** The message of a lease. */
@@ -359,8 +381,8 @@ final class Round {
         try {
             for (int bytes = records.bytes(); index < leased.size() && bytes < maxBytes; index++) {
                 long offset = leased.get(index).offset();
-                QueueRead result = readAt(queue, offset);
-                if (result.isGone(offset)) {
+                QueueRead result = readReturned(queue, offset);
+                if (result.isGone(offset) || result instanceof QueueRead.Filtered) {
                     queue.acknowledge(offset, popTime);
                     hasPassedMessages = true; // the next of its key is ready now
                 } else if (result instanceof ReadResult.Found found) {

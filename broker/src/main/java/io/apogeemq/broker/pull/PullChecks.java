@@ -10,6 +10,7 @@ import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.offset.ReaderRules;
 import io.apogeemq.broker.pull.PullRefused.Forbidder;
+import io.apogeemq.broker.subscription.Sieves;
 import io.apogeemq.broker.topic.LightTopics;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -45,8 +46,10 @@ public final class PullChecks {
     private final ReaderRules readers;
     private final ConsumerGroups consumers;
     private final FilterTable filters;
+    private final Sieves sieves;
 
-    PullChecks(Core core, Supplier<PullConfig> config) {
+    PullChecks(Core core, Sieves sieves, Supplier<PullConfig> config) {
+        this.sieves = sieves;
         this.identity = core.host().identity();
         this.config = config;
         this.live = core.host().live();
@@ -113,6 +116,10 @@ public final class PullChecks {
         } catch (PullRefused e) {
             throw new RequestRefused(e.responseCode(), e.getMessage());
         }
+    }
+
+    public Sieves sieves() {
+        return sieves;
     }
 
     /** The settings of now. */
@@ -258,7 +265,9 @@ public final class PullChecks {
                             + pull.consumerGroup()
                             + "] can not consume by broadcast way");
         }
-        SubscriptionData subscription = group.subscriptionOrNull(pull.topic());
+        SubscriptionData own = group.subscriptionOrNull(connection, pull.topic());
+        SubscriptionData subscription =
+                sieves.isDisputed(pull) ? own : group.subscriptionOrNull(pull.topic());
         if (subscription == null) {
             throw new PullRefused(
                     ResponseCode.SUBSCRIPTION_NOT_EXIST, "the consumer's subscription not exist");
@@ -267,14 +276,7 @@ public final class PullChecks {
             throw new PullRefused(
                     ResponseCode.SUBSCRIPTION_NOT_LATEST, "the consumer's subscription not latest");
         }
-        try {
-            return filters.filter(subscription);
-        } catch (RequestRefused e) { // another member's mistake must not stop this one
-            SubscriptionData own = group.subscriptionOrNull(connection, pull.topic());
-            if (own == null || own.equals(subscription)) {
-                throw e;
-            }
-            return filters.filter(own);
-        }
+        return filters.filter(
+                own != null && own.subVersion() >= pull.subVersion() ? own : subscription);
     }
 }

@@ -8,6 +8,7 @@ import static io.apogeemq.remoting.code.RequestCode.PULL_MESSAGE;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
+import io.apogeemq.broker.subscription.Sieves;
 import io.apogeemq.remoting.access.Permission;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -20,7 +21,11 @@ public final class PullFeature {
 
     /** @param slavesRead whether there are slaves that may serve consumers of old messages */
     public PullFeature(
-            Core core, Supplier<PullConfig> config, FlowFeature flow, BooleanSupplier slavesRead) {
+            Core core,
+            Sieves sieves,
+            Supplier<PullConfig> config,
+            FlowFeature flow,
+            BooleanSupplier slavesRead) {
         FeatureHost host = core.host();
         longPolls = new LongPollTable(config.get());
         core.holds().forgetsTopic(longPolls::onDeleted);
@@ -28,7 +33,7 @@ public final class PullFeature {
         flow.reads().onChange(longPolls::release);
         core.offsets().afterReset(longPolls::wakeGroup);
 
-        checks = new PullChecks(core, config);
+        checks = new PullChecks(core, sieves, config);
         var pulls = new PullProcessor(core, checks, longPolls, flow.reads(), slavesRead);
         core.stats()
                 .addStatusRows(

@@ -10,6 +10,7 @@ import io.apogeemq.broker.offset.ClientOffsets;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.LogTruncation;
 import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.broker.subscription.Sieve;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.Retention;
 import io.apogeemq.remoting.access.Rights;
@@ -121,6 +122,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             return;
         }
         clients.onPull(header, reply.connection());
+        checks.sieves().onPull(header, reply.connection());
         if (isRedirected(pull)) {
             return;
         }
@@ -198,7 +200,18 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
 
     private QueueRead readStore(Pull pull, boolean mayBlock) {
         ReadRequest read = pull.visible();
-        QueueRead result = store.queues().readPastLoss(read, mayBlock);
+        Connection reader = pull.reply().connection();
+        long from = read.queueOffset();
+        Sieve sieve = checks.sieves().ofPullOrNull(pull.header(), reader);
+        if (sieve != null && pull.hasWaited()) {
+            // Its queue may have another owner by now. If not, the consumer asks again at once.
+            return nothingNew(pull);
+        }
+        QueueRead result =
+                sieve == null
+                        ? store.queues().readPastLoss(read, mayBlock)
+                        : sieve.read(pull.with(from, sieve.filter()).visible(), mayBlock);
+        checks.sieves().onRead(pull.header(), reader, from, result.behind(from));
         if (result instanceof QueueRead.Passed none) {
             offsets.recordPassed(
                     pull.header().consumerGroup(),
@@ -462,7 +475,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         public void stillLater(Later later) {
             switch (later.cause()) {
                 case FETCH -> Reads.failAsLate(pull.reply());
-                case REPAIR -> pull.reply().send(PullReply.nothing(pull, nothingNew(pull)));
+                case REPAIR, READER -> pull.reply().send(PullReply.nothing(pull, nothingNew(pull)));
                 default -> pull.reply().send(PullReply.nothing(pull, askAgain(pull.read())));
             }
         }

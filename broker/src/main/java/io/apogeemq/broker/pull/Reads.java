@@ -50,7 +50,7 @@ public final class Reads {
             case FETCH ->
                     afterFetch(
                             later.fetched(), longest, ioThread, reply, reader::readAgain, ifLate);
-            case ENTRIES, REPAIR -> {
+            case ENTRIES, REPAIR, READER -> {
                 reply.markLongPolling();
                 Executor afterPause =
                         task ->

@@ -85,6 +85,11 @@ public final class SourceRecord {
         return records;
     }
 
+    /** The whole record, without a copy. */
+    public ByteBuffer encoded() {
+        return log.slice(start, recordBytes());
+    }
+
     private int bodyStart() {
         return start + RecordLayout.headerBytes(bornHostBytes, storeHostBytes);
     }

@@ -15,6 +15,7 @@ import io.apogeemq.broker.pull.Reads;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.broker.redelivery.PopRetries;
+import io.apogeemq.broker.redelivery.Returns;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;

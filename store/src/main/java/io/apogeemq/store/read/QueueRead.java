@@ -69,6 +69,8 @@ public sealed interface QueueRead
         private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(null);
 
         public static final Later ON_DISK = new Later(Cause.DISK, DONE, DamageReports.NONE);
+        public static final Later FOR_ANOTHER_READER =
+                new Later(Cause.READER, DONE, DamageReports.NONE);
         static final Later RESTORING = new Later(Cause.ENTRIES, DONE, DamageReports.NONE);
 
         /** The shortest wait comes first. */
@@ -78,7 +80,9 @@ public sealed interface QueueRead
             /** Each read restores some more. */
             ENTRIES(0, "the entries of the queue are being restored"),
             FETCH(100, ArchiveNotReady.SLOW),
-            REPAIR(100, "a damaged message is being repaired");
+            REPAIR(100, "a damaged message is being repaired"),
+            /** The broker keeps it from this reader. */
+            READER(100, "the next message waits for a member that subscribes to it");
 
             /** For a reader that polls. */
             public final long pauseMillis;

@@ -1,7 +1,5 @@
-package io.apogeemq.broker.retry;
+package io.apogeemq.broker.redelivery;
 
-import io.apogeemq.broker.redelivery.Copy;
-import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.PropertyKeys;
@@ -45,7 +43,7 @@ public final class Returns {
     }
 
     /** The topic that the message was sent to, as far as it tells. */
-    static String originTopic(SourceRecord message) {
+    public static String originTopic(SourceRecord message) {
         String first = message.property(PropertyKeys.RETRY_TOPIC);
         return first.isEmpty() || failsFirst(message) ? message.topic() : first;
     }

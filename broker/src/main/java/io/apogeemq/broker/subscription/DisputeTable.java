@@ -1,0 +1,131 @@
+package io.apogeemq.broker.subscription;
+
+import io.apogeemq.broker.filter.FilterTable;
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.broker.state.StateTable;
+import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.JsonValue;
+import io.apogeemq.remoting.json.WireJson;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * The subscriptions of members that differ, so that a new master knows them before all have connected; stored in
+ * {@code config/differentSubscriptions.json}. An entry has the key group@topic, and the subscriptions as JSON.
+ *
+ * <p>Threads: guarded by the lock of the journal, but for {@link #isUnused}.
+ */
+final class DisputeTable implements StateTable {
+
+    private static final String NAME = "different-subscriptions";
+
+    private record Row(Set<Interest> interests) implements JsonBody {
+
+        @Override
+        public void write(JsonOut out) {
+            out.beginObject().objects("members", interests).endObject();
+        }
+    }
+
+    private final FilterTable filters;
+    private final Map<String, Row> rows = new ConcurrentHashMap<>();
+
+    DisputeTable(FilterTable filters) {
+        this.filters = filters;
+    }
+
+    void restoreInto(Disputes disputes) {
+        rows.forEach(
+                (key, row) -> {
+                    String[] names = key.split("@", 2);
+                    disputes.expect(names[0], names[1], List.copyOf(row.interests));
+                });
+    }
+
+    /** The entries that bring the table up to date. */
+    List<StateEntry> changesFor(List<Dispute> disputes) {
+        List<StateEntry> entries = new ArrayList<>();
+        Set<String> ended = new TreeSet<>(rows.keySet());
+        for (Dispute dispute : disputes) {
+            if (!dispute.toRecord().isEmpty()) {
+                ended.remove(key(dispute));
+                entries.addAll(changeFor(dispute));
+            }
+        }
+        ended.forEach(key -> entries.add(StateEntry.removal(NAME, key)));
+        return entries;
+    }
+
+    List<StateEntry> changeFor(Dispute dispute) {
+        var row = new Row(dispute.toRecord());
+        return row.interests.isEmpty() || row.equals(rows.get(key(dispute)))
+                ? List.of()
+                : List.of(new StateEntry(NAME, key(dispute), row.toJson()));
+    }
+
+    private static String key(Dispute dispute) {
+        return dispute.group + '@' + dispute.topic;
+    }
+
+    private Row read(JsonObject in) {
+        return new Row(
+                new HashSet<>(
+                        in.arrayOrEmpty("members").toObjects(it -> Interest.read(it, filters))));
+    }
+
+    // ---- the journal's side
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public String fileName() {
+        return "differentSubscriptions.json";
+    }
+
+    @Override
+    public boolean canBeRebuilt() {
+        return true; // from heartbeats
+    }
+
+    @Override
+    public boolean isUnused() {
+        return rows.isEmpty();
+    }
+
+    @Override
+    public void apply(List<StateEntry> entries, long endOffset) {
+        for (StateEntry entry : entries) {
+            if (entry.isRemoval()) {
+                rows.remove(entry.key());
+            } else {
+                rows.put(entry.key(), read(WireJson.object(entry.value())));
+            }
+        }
+    }
+
+    @Override
+    public Consumer<JsonOut> snapshot() {
+        Map<String, Row> all = Map.copyOf(rows);
+        return out -> out.objectsByName("topics", all);
+    }
+
+    @Override
+    public void restore(JsonObject snapshot) {
+        Map<String, Row> read =
+                snapshot.objectOrEmpty("topics")
+                        .toMap(JsonValue::asString, it -> read(it.asObject()));
+        rows.clear();
+        rows.putAll(read);
+    }
+}

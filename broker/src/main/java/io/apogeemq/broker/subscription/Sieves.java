@@ -1,0 +1,153 @@
+package io.apogeemq.broker.subscription;
+
+import io.apogeemq.broker.group.ConsumerGroup;
+import io.apogeemq.broker.group.ConsumerMember;
+import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.common.group.GroupKind;
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.LightQueueName;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pull.PullSysFlag;
+import io.apogeemq.remoting.transport.Connection;
+import java.util.List;
+
+/**
+ * Tells pulls and pops whether the members of their group differ, and gives them a {@link Sieve} if so.
+ *
+ * <p>Threads: safe for any thread. Hot: for a group that agrees, it takes no lock and allocates nothing.
+ */
+public final class Sieves {
+
+    private final Disputes disputes;
+    private final GroupFeature groups;
+    private final Sieve.Parts parts;
+
+    Sieves(Disputes disputes, GroupFeature groups, Sieve.Parts parts) {
+        this.disputes = disputes;
+        this.groups = groups;
+        this.parts = parts;
+    }
+
+    /** Whether it matters which member a pull comes from. */
+    public boolean isDisputed(PullMessageRequestHeader pull) {
+        Dispute dispute = disputes.findOrNull(pull.consumerGroup(), pull.topic());
+        return dispute != null && (dispute.isOpen() || dispute.isOfRetries());
+    }
+
+    /** Call when a pull arrives. */
+    public void onPull(PullMessageRequestHeader pull, Connection reader) {
+        Dispute dispute = disputes.findOrNull(pull.consumerGroup(), pull.topic());
+        Interest own = dispute == null ? null : interestOrNull(dispute, pull, reader);
+        if (own != null) {
+            dispute.stretches.onPull(pull, reader, own, parts.clock().nanoTime());
+        }
+    }
+
+    /** Call when a pull has read from one offset to another. */
+    public void onRead(PullMessageRequestHeader pull, Connection reader, long from, long to) {
+        Dispute dispute = disputes.findOrNull(pull.consumerGroup(), pull.topic());
+        Interest own = dispute == null ? null : interestOrNull(dispute, pull, reader);
+        if (own != null) {
+            dispute.stretches.onRead(pull.queueId(), reader, own, from, to);
+        }
+    }
+
+    void onQuery(String group, String topic, int queueId, Connection reader) {
+        Dispute dispute = disputes.findOrNull(group, topic);
+        if (dispute != null) {
+            dispute.stretches.onQuery(queueId, reader);
+        }
+    }
+
+    /** Null if the pull reads as usual. */
+    public Sieve ofPullOrNull(PullMessageRequestHeader pull, Connection reader) {
+        String group = pull.consumerGroup();
+        Dispute dispute = disputes.findOrNull(group, pull.topic());
+        Interest own =
+                dispute == null || !isDisputed(pull) ? null : interestOrNull(dispute, pull, reader);
+        if (own == null) {
+            return null;
+        }
+        boolean takesCopies =
+                dispute.isOfRetries()
+                        || (groups.consumers()
+                                                .find(group)
+                                                .subscriptionOrNull(GroupName.retryTopic(group))
+                                        != null
+                                && !groups.locks().isLocked(group, pull.topic())
+                                && isPlain(dispute));
+        return new Sieve(parts, dispute, own, takesCopies ? Pile.Kind.PULLED : Pile.Kind.OVERDUE);
+    }
+
+    private Interest interestOrNull(
+            Dispute dispute, PullMessageRequestHeader pull, Connection reader) {
+        ConsumerMember member = groups.consumers().find(dispute.group).memberOrNull(reader);
+        boolean isCarried =
+                PullSysFlag.has(pull.sysFlag(), PullSysFlag.SUBSCRIPTION)
+                        && !dispute.isOfRetries()
+                        && (member == null || !member.isBroadcasting());
+        return isCarried
+                ? carried(pull.topic(), pull.expressionType(), pull.subscription())
+                : dispute.interestOrNull(reader);
+    }
+
+    /** Call when a pop arrives, with its valid filter. */
+    public void onPop(PopMessageRequestHeader pop, Connection reader) {
+        String group = pop.consumerGroup();
+        if ((!isAsAnnounced(pop) || disputes.findOrNull(group, pop.topic()) != null)
+                && !TopicName.isRetry(pop.topic())) {
+            disputes.popsWith(
+                    group, pop.topic(), reader, carried(pop.topic(), pop.expType(), pop.exp()));
+        }
+    }
+
+    private boolean isAsAnnounced(PopMessageRequestHeader pop) {
+        ConsumerGroup group = groups.consumers().find(pop.consumerGroup());
+        SubscriptionData announced = group.subscriptionOrNull(pop.topic());
+        return announced == null
+                || pop.exp().isEmpty()
+                || announced.subString().equals(pop.exp())
+                || Interest.normal(announced)
+                        .equals(
+                                Interest.normal(
+                                        Interest.subscription(
+                                                pop.topic(), pop.expType(), pop.exp())));
+    }
+
+    /** Null if the pop reads as usual. Close it when the pop has leased what it found. */
+    public Sieve ofPopOrNull(PopMessageRequestHeader pop, Connection reader) {
+        Dispute dispute = disputes.findOrNull(pop.consumerGroup(), pop.topic());
+        if (dispute == null
+                && !isAsAnnounced(pop)) { // the subscription has changed during its wait
+            disputes.expect(pop.consumerGroup(), pop.topic(), List.of());
+            dispute = disputes.findOrNull(pop.consumerGroup(), pop.topic());
+        }
+        if (dispute == null) {
+            return null;
+        }
+        if (dispute.isOfRetries()) {
+            Interest own = dispute.interestOrNull(reader);
+            return own == null ? null : new Sieve(parts, dispute, own, Pile.Kind.POPPED).inTurn();
+        }
+        Pile.Kind kind = !pop.order() && isPlain(dispute) ? Pile.Kind.POPPED : Pile.Kind.OVERDUE;
+        return new Sieve(parts, dispute, carried(pop.topic(), pop.expType(), pop.exp()), kind)
+                .inTurn();
+    }
+
+    private Interest carried(String topic, String type, String expression) {
+        return new Interest(
+                List.of(Interest.subscription(topic, type, expression)), groups.filters());
+    }
+
+    private boolean isPlain(Dispute dispute) {
+        SubscriptionGroupConfig config = groups.configs().findOrNull(dispute.group);
+        return config != null
+                && config.retryQueueNums() > 0
+                && GroupKind.of(config, dispute.topic) == GroupKind.PLAIN
+                && !LightQueueName.isLight(dispute.topic);
+    }
+}

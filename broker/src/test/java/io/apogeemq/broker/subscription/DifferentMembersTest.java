@@ -1,0 +1,349 @@
+package io.apogeemq.broker.subscription;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.broker.subscription.Member.Way;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.admin.ConsumeStats;
+import io.apogeemq.remoting.protocol.growth.Work;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A message that a connected member subscribes to is never dropped because another member does not want it. */
+class DifferentMembersTest {
+
+    private static final String GROUP = "billing";
+    private static final String TOPIC = "orders";
+    private static final String RETRIES = "%RETRY%billing";
+    private static final String BOTH = "paid || refunded";
+
+    private final List<Member> members = new ArrayList<>();
+    private BrokerFixture broker;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        broker = new BrokerFixture(directory);
+        Stream.of(TOPIC, "mails", RETRIES).forEach(it -> broker.createTopic(it, 1, 6));
+    }
+
+    @AfterEach
+    void stop() {
+        members.forEach(Member::close);
+        broker.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '"',
+            value = {"PUSH, paid, TAGS <> 'other'", "POP, TAGS = 'paid', paid || refunded"})
+    void whatTheOldMemberPassesIsLagAndArrivesWhenItHasLeft(Way way, String before, String after) {
+        Member old = join(way, before);
+        Member next = join(way, after);
+        send("paid-1", "refunded-2", "other-3", "paid-4", "refunded-5");
+
+        assertEquals(List.of("paid-1", "paid-4"), old.consume());
+        assertEquals(2, lag());
+        old.leave();
+
+        assertGets(next::consumeRetries, "refunded-2", "refunded-5");
+        awaitThat(() -> lag() == 0);
+    }
+
+    @Test
+    void aRestartedBrokerKeepsTheMessagesAndExpectsTheMemberThatWantsThem() {
+        Member old = join(Way.PUSH, "paid");
+        Member next = join(Way.PUSH, BOTH);
+        send("refunded-1");
+        assertEquals(List.of(), old.consume());
+
+        broker.restart();
+        send("refunded-2", "paid-3");
+        assertEquals(List.of("paid-3"), old.join().consume());
+        next.join();
+        old.leave();
+
+        assertGets(next::consumeRetries, "refunded-1", "refunded-2");
+    }
+
+    @Test
+    void aPullWaitsForTheHeartbeatThatTellsWhatItsMemberWouldDiscard() {
+        join(Way.PUSH, "paid");
+        join(Way.PUSH, BOTH);
+        send("refunded-1");
+
+        assertEquals(
+                ResponseCode.SUBSCRIPTION_NOT_EXIST,
+                connect(Way.PUSH, TOPIC, "paid").pull(TOPIC).code());
+    }
+
+    @Test
+    void aPopBeforeItsHeartbeatDropsNothingOfTheOthers() {
+        join(Way.POP, BOTH);
+        send("refunded-1", "paid-2");
+
+        assertEquals(List.of("paid-2"), connect(Way.POP, TOPIC, "paid").consume());
+
+        assertEquals(1, lag());
+    }
+
+    @Test
+    void tagsWithTheSameHashAreToldApart() {
+        Member one = join(Way.PUSH, "Aa");
+        join(Way.PUSH, "BB");
+        send("Aa-1", "BB-2");
+
+        assertEquals(List.of("Aa-1"), one.consume());
+        assertEquals(1, lag());
+    }
+
+    @Test
+    void aMessageThatWasGivenBackGoesOnlyToAMemberThatWantsIt() {
+        Member old = join(Way.POP, "paid");
+        Member next = join(Way.POP, BOTH);
+        send("refunded-1", "paid-2");
+
+        next.pop().forEach(next::giveBack);
+
+        assertGets(old::consume, "paid-2");
+        assertEquals(1, lag());
+    }
+
+    @Test
+    void aMessageThatTheNextOwnerReadsItselfIsNotCopied() {
+        Member old = join(Way.PUSH, "paid");
+        Member next = join(Way.PUSH, BOTH);
+        send("paid-1", "refunded-2");
+        old.pull(TOPIC);
+
+        assertEquals(List.of("paid-1", "refunded-2"), next.consume());
+        old.leave();
+
+        awaitThat(() -> lag() == 0);
+        assertEquals(List.of(), next.consumeRetries());
+    }
+
+    @Test
+    void whatNobodyWantsAnyMoreIsNoLagButIsKeptForAMemberThatReturns() {
+        Member old = join(Way.PUSH, "paid");
+        Member next = join(Way.PUSH, BOTH);
+        send("refunded-1");
+        old.consume();
+
+        next.leave();
+        awaitThat(() -> lag() == 0);
+        next.join();
+        old.leave();
+
+        assertGets(next::consumeRetries, "refunded-1");
+    }
+
+    @Test
+    void ifMembersNeverAgreeMessagesBecomeDeadLettersBeforeRetentionTakesThem() {
+        broker.createTopic(TOPIC, 1, 6, "+retention=10h");
+        Member old = join(Way.PUSH, "paid");
+        join(Way.PUSH, BOTH);
+        send("refunded-1");
+        old.consume();
+
+        broker.skip(Duration.ofMinutes(570));
+
+        awaitThat(() -> deadLetters().equals(List.of("refunded-1")) && lag() == 0);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ORDERLY", "LITE_PULL", "ORDERLY_POP", "POP_BY_KEY"})
+    void aGroupThatTakesNoCopiesWaitsForTheMemberThatWantsTheMessage(Way way) {
+        Member old = join(way, "paid");
+        Member next = join(way, BOTH);
+        send("paid-1", "other-2", "refunded-3", "paid-4");
+
+        assertEquals(List.of("paid-1"), old.consume());
+        assertEquals(List.of("refunded-3", "paid-4"), next.consume());
+    }
+
+    @Test
+    void aQueueThatHasWaitedInVainGoesOnAndLeavesDeadLetters() {
+        Member old = join(Way.ORDERLY, "paid");
+        join(Way.ORDERLY, BOTH);
+        send("refunded-1", "paid-2", "refunded-3", "paid-4");
+        assertEquals(List.of(), old.consume());
+
+        old.tell(RequestCode.UPDATE_BROKER_CONFIG, "subscriptionWaitTime=1");
+
+        assertGets(old::consume, "paid-2", "paid-4");
+        awaitThat(() -> deadLetters().equals(List.of("refunded-1", "refunded-3")));
+    }
+
+    @Test
+    void eachBroadcastingMemberHasItsOwnFilter() {
+        Member one = join(Way.BROADCAST, "paid");
+        Member other = join(Way.BROADCAST, "refunded");
+        send("paid-1", "refunded-2");
+
+        assertEquals(List.of("paid-1"), one.consume());
+        assertEquals(List.of("refunded-2"), other.consume());
+    }
+
+    @Test
+    void membersThatNameTheSameTagsInAnotherOrderAgree() {
+        join(Way.PUSH, "refunded||paid");
+        join(Way.PUSH, BOTH);
+        send("paid-1", "other-2");
+
+        assertEquals(List.of("paid-1"), connect(Way.PUSH, TOPIC, BOTH).consume());
+    }
+
+    @Test
+    void theListOfMembersIsNarrowedOnlyIfTheirTopicsAreEqualOrDisjoint() {
+        Member orders = join(Way.PUSH, "*");
+        Member twin = join(Way.PUSH, "*");
+        Member mails = connect(Way.PUSH, "mails", "*").join();
+
+        assertEquals(Set.of(orders.id, twin.id), Set.copyOf(orders.peers()));
+        assertEquals(List.of(mails.id), mails.peers());
+
+        twin.join("mails");
+        assertEquals(3, mails.peers().size());
+    }
+
+    @Test
+    void aRetryReachesTheListenerOfItsTopicOnceThoughBothOwnTheRetryQueue() {
+        Member orders = join(Way.PUSH, "*");
+        Member mails = connect(Way.PUSH, "mails", "*").join();
+        mails.consumeRetries();
+        sendRetry("mails", "mail");
+        sendRetry(TOPIC, "order");
+
+        assertEquals(List.of("order"), orders.consumeRetries());
+        assertEquals(List.of("mail"), mails.consumeRetries());
+
+        awaitThat(() -> lag(RETRIES) == 0);
+        assertEquals(2, broker.maxOffset(RETRIES, 0));
+    }
+
+    @Test
+    void aRetryThatItsListenerHadOnlyFetchedComesAgainBehindTheOthersCommit() {
+        Member orders = join(Way.PUSH, "*");
+        Member mails = connect(Way.PUSH, "mails", "*").join();
+        sendRetry("mails", "mail");
+        assertEquals(1, mails.pull(RETRIES).messages().size());
+
+        assertEquals(List.of(), orders.consumeRetries());
+        mails.dropQueues();
+
+        assertGets(mails::consumeRetries, "mail");
+    }
+
+    @Test
+    void aRetryWaitsWhileTheListenerOfItsTopicRestarts() {
+        Member orders = join(Way.PUSH, "*");
+        Member mails = connect(Way.PUSH, "mails", "*").join();
+        mails.leave();
+        sendRetry("mails", "mail");
+
+        assertEquals(List.of(), orders.consumeRetries());
+
+        assertGets(mails.join()::consumeRetries, "mail");
+    }
+
+    @Test
+    void aDeletedTopicTakesItsNotesAlong() {
+        Member old = join(Way.PUSH, "paid");
+        join(Way.PUSH, BOTH);
+        send("refunded-1");
+        old.consume();
+        assertTrue(unfinishedWork().contains("1 messages that wait until the members"));
+
+        broker.call(RequestCode.DELETE_TOPIC_IN_BROKER, Member.fields(Map.of("topic", TOPIC)));
+
+        assertFalse(unfinishedWork().contains("wait until the members"));
+    }
+
+    private String unfinishedWork() {
+        return Work.listOf(
+                        broker.call(
+                                        RequestCode.GET_UNFINISHED_WORK,
+                                        Member.fields(Map.of("topic", "")))
+                                .body())
+                .toString();
+    }
+
+    private Member join(Way way, String filter) {
+        return connect(way, TOPIC, filter).join();
+    }
+
+    private Member connect(Way way, String topic, String filter) {
+        var member = new Member(broker, GROUP, way, topic, filter);
+        members.add(member);
+        return member;
+    }
+
+    /** Each body begins with its tag. */
+    private void send(String... bodies) {
+        for (String body : bodies) {
+            store(TOPIC, "TAGS\u0001" + body.substring(0, body.indexOf('-')), body);
+        }
+    }
+
+    private void sendRetry(String origin, String body) {
+        store(RETRIES, "RETRY_TOPIC\u0001" + origin, body);
+    }
+
+    private void store(String topic, String properties, String body) {
+        Answer sent = broker.send(topic, 0, properties, body.getBytes(StandardCharsets.UTF_8));
+        awaitThat(() -> broker.maxOffset(topic, 0) > sent.number("queueOffset"));
+    }
+
+    private long lag() {
+        return lag(TOPIC);
+    }
+
+    /** As Apache's tools see it. */
+    private long lag(String topic) {
+        Answer stats =
+                broker.call(
+                        RequestCode.GET_CONSUME_STATS,
+                        Member.fields(Map.of("consumerGroup", GROUP, "topic", topic)));
+        return ConsumeStats.fromJson(stats.body()).offsetTable().values().stream()
+                .mapToLong(it -> it.behind())
+                .sum();
+    }
+
+    private List<String> deadLetters() {
+        return broker.pull("%DLQ%" + GROUP, 0, 0).messages().stream().map(Member::text).toList();
+    }
+
+    private static void assertGets(Supplier<List<String>> consumer, String... expected) {
+        List<String> got = new ArrayList<>();
+        awaitThat(() -> got.addAll(consumer.get()) && got.size() >= expected.length);
+        assertEquals(List.of(expected), got);
+    }
+
+    private static void awaitThat(BooleanSupplier condition) {
+        await().atMost(Duration.ofSeconds(20))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(20))
+                .until(condition::getAsBoolean);
+    }
+}
