@@ -66,7 +66,7 @@ record Ask(
                         this,
                         store.minOffset(queue.topic(), queue.queueId()),
                         store.maxOffset(queue.topic(), queue.queueId()))
-                || (isByKey() && queue.hasOutFor(attemptId));
+                || (isByKey() && queue.receipts().hasOutFor(attemptId));
     }
 
     /** For the log, so without what the client has chosen freely. */

@@ -36,10 +36,11 @@ final class ChannelLeases {
                     },
                     (leases, row) -> {
                         PopQueue queue = ((ChannelQueue) leases).queue();
-                        queue.restore(
-                                row,
-                                Collections.emptySortedMap(),
-                                store.nextOffset(queue.topic(), 0));
+                        queue.ledger()
+                                .restore(
+                                        row,
+                                        Collections.emptySortedMap(),
+                                        store.nextOffset(queue.topic(), 0));
                         ((ChannelQueue) leases).releaseIfEmpty();
                     });
         }
@@ -65,7 +66,7 @@ final class ChannelLeases {
         groups.all().stream()
                 .filter(it -> it.group().equals(group))
                 .flatMap(it -> it.allLeases().stream())
-                .forEach(it -> ((ChannelQueue) it).queue().giveBackHeld(holder, now));
+                .forEach(it -> ((ChannelQueue) it).queue().receipts().giveBackHeld(holder, now));
     }
 
     /** Those with leases. */

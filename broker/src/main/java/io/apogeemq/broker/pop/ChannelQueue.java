@@ -10,7 +10,7 @@ import io.apogeemq.broker.offset.CommittedOffsets;
  * Joins a {@link PopQueue} to a group's cursor in a channel. It exists only while there are leases, so an idle channel
  * costs nothing here.
  *
- * <p>Threads: guarded by the monitor of its queue.
+ * <p>Threads: guarded by the monitor of its queue's {@link Ledger}.
  */
 final class ChannelQueue implements OpenLeases, CommittedOffsets, PopQueue.Home {
     private final LiteGroup group;
@@ -42,10 +42,10 @@ final class ChannelQueue implements OpenLeases, CommittedOffsets, PopQueue.Home 
 
     /** Hands a channel without leases back to its group, which offers it again if it has messages. */
     boolean releaseIfEmpty() {
-        synchronized (queue) {
-            boolean isEmpty = queue.leaseCount() == 0;
+        synchronized (queue.ledger()) {
+            boolean isEmpty = queue.ledger().size() == 0;
             if (isEmpty) {
-                queue.close();
+                queue.ledger().close();
                 group.release(cursor, this);
             }
             return isEmpty;
@@ -54,19 +54,19 @@ final class ChannelQueue implements OpenLeases, CommittedOffsets, PopQueue.Home 
 
     /** Puts what has changed into the next record. */
     void describe() {
-        synchronized (queue) {
-            queue.takeChange().ifPresent(row -> group.describe(cursor, this, row.bytes()));
+        synchronized (queue.ledger()) {
+            queue.ledger().takeChange().ifPresent(row -> group.describe(cursor, this, row.bytes()));
         }
     }
 
     @Override
     public int count() {
-        return queue.leaseCount();
+        return queue.ledger().size();
     }
 
     @Override
     public void close() {
-        queue.close();
+        queue.ledger().close();
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.util.List;
  * One pass over the leases of a queue, for those whose time is over. Each is renewed, returns to the queue, or
  * begins to end.
  *
- * <p>Threads: guarded by the monitor of its {@link PopQueue}.
+ * <p>Threads: guarded by the monitor of its {@link Ledger}.
  */
 final class Expiry {
     private static final long MAX_HOLD_MILLIS = Duration.ofHours(3).toMillis();

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * <p>A key is a hash of 64 bits: if two collide, they only wait for each other. Keys are not recorded. Those of
  * restored leases are read from the log again, in the order of their offsets.
  *
- * <p>Threads: guarded by the monitor of its {@link PopQueue}.
+ * <p>Threads: guarded by the monitor of its {@link Ledger}.
  */
 final class KeyLines implements Lines {
     /** A place and a line of its own, with their entries in the maps. */

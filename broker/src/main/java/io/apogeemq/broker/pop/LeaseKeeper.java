@@ -188,7 +188,9 @@ final class LeaseKeeper implements AutoCloseable {
         }
         expireChannels();
         List<PopQueue> copiedFrom = new ArrayList<>();
-        postponed.keySet().removeIf(it -> it.leaseCount() == 0); // it may not be watched any more
+        postponed
+                .keySet()
+                .removeIf(it -> it.ledger().size() == 0); // it may not be watched any more
         for (PopQueue queue : popped.watched()) {
             Postponed before = postponed.get(queue);
             long now = clock.nanoTime();
@@ -201,9 +203,9 @@ final class LeaseKeeper implements AutoCloseable {
             boolean isPulled = popped.isPulled(queue.owner().group(), queue.owner().topic());
             List<Leased> ending =
                     before == null
-                            ? queue.expire(clock.millis(), isPulled, BATCH)
+                            ? queue.endings().expire(clock.millis(), isPulled, BATCH)
                             : before.leases.stream()
-                                    .filter(it -> queue.isEnding(it.offset()))
+                                    .filter(it -> queue.endings().isEnding(it.offset()))
                                     .toList();
             boolean mayWait =
                     before == null || (isInTime && !before.fetched.isCompletedExceptionally());
@@ -230,9 +232,9 @@ final class LeaseKeeper implements AutoCloseable {
 
     private void shelve() {
         List<PopQueue> queues = popped.watched();
-        long putOff = queues.stream().mapToLong(PopQueue::putOffInHeap).sum();
+        long putOff = queues.stream().mapToLong(it -> it.shelving().putOffInHeap()).sum();
         for (PopQueue queue : queues) {
-            if (queue.putOffInHeap() >= Shelf.MIN_LEASES
+            if (queue.shelving().putOffInHeap() >= Shelf.MIN_LEASES
                     && gate.isTimeToShelve(queue.owner(), putOff)) {
                 popped.shelver().shelve(queue);
             }
@@ -259,7 +261,7 @@ final class LeaseKeeper implements AutoCloseable {
                 break;
             }
             boolean hasLeft = redelivery.sendOn(queue, ending.get(i), isPulled, read);
-            queue.end(ending.get(i).offset(), hasLeft);
+            queue.endings().end(ending.get(i).offset(), hasLeft);
             left += hasLeft ? 1 : 0;
         }
         return left;
@@ -270,10 +272,10 @@ final class LeaseKeeper implements AutoCloseable {
         boolean hasCopied = false;
         for (ChannelQueue channel : channels.all()) {
             PopQueue queue = channel.queue();
-            for (Leased lease : queue.expire(clock.millis(), false, BATCH)) {
+            for (Leased lease : queue.endings().expire(clock.millis(), false, BATCH)) {
                 boolean hasLeft =
                         redelivery.sendOn(queue, lease, false, redelivery.read(queue, lease));
-                queue.end(lease.offset(), hasLeft);
+                queue.endings().end(lease.offset(), hasLeft);
                 hasCopied |= hasLeft;
                 recordAsked();
             }
@@ -293,16 +295,17 @@ final class LeaseKeeper implements AutoCloseable {
             }
         }
         List<PopQueue> watched = popped.watched();
-        watched.forEach(PopQueue::restIfIdle); // those that had no change for a second
+        watched.forEach(it -> it.ledger().restIfIdle()); // those that had no change for a second
         table.record(watched);
     }
 
     private void collectRetries(PopTopic topic) {
         for (PopQueue queue : topic.retryQueues()) {
-            queue.collect(
-                    store.minOffset(queue.topic(), queue.queueId()),
-                    store.maxOffset(queue.topic(), queue.queueId()),
-                    BATCH);
+            queue.endings()
+                    .collect(
+                            store.minOffset(queue.topic(), queue.queueId()),
+                            store.maxOffset(queue.topic(), queue.queueId()),
+                            BATCH);
         }
     }
 

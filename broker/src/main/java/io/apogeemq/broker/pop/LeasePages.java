@@ -10,7 +10,7 @@ import java.util.TreeSet;
  * Which leases of a queue that is ordered by key have to be recorded. Such a queue has thousands, and is recorded for
  * each pop. So they are cut into pages by their offsets, and only the pages that have changed are written.
  *
- * <p>Threads: guarded by the monitor of its {@link PopQueue}.
+ * <p>Threads: guarded by the monitor of its {@link Ledger}.
  */
 final class LeasePages {
     /** Page n has the offsets from 32·n on. Part of the format. */

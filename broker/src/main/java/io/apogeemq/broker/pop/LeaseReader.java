@@ -18,7 +18,7 @@ final class LeaseReader extends OffsetReader {
     @Override
     public QueueStanding standing(int queueId) {
         QueueStanding at = super.standing(queueId);
-        var open = pops.queue(group, topic, queueId).flatMap(PopQueue::standing);
+        var open = pops.queue(group, topic, queueId).flatMap(it -> it.ledger().standing());
         return new QueueStanding(at.committed(), at.begin(), at.end(), open);
     }
 
@@ -34,7 +34,9 @@ final class LeaseReader extends OffsetReader {
     @Override
     public List<CopyRange> finished(int queueId) {
         return isAtLease(standing(queueId))
-                ? pops.queue(group, topic, queueId).map(PopQueue::finished).orElse(List.of())
+                ? pops.queue(group, topic, queueId)
+                        .map(it -> it.ledger().finished())
+                        .orElse(List.of())
                 : List.of();
     }
 

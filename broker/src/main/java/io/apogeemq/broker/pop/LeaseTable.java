@@ -81,10 +81,11 @@ final class LeaseTable implements StateTable {
                                                 this, () -> rows.remove(key + '#' + page)));
             }
             if (queue == null
-                    || !queue.restore(
-                            row.getValue(),
-                            own,
-                            store.nextOffset(queue.topic(), queue.queueId()))) {
+                    || !queue.ledger()
+                            .restore(
+                                    row.getValue(),
+                                    own,
+                                    store.nextOffset(queue.topic(), queue.queueId()))) {
                 log.warn(
                         "the leases of a queue can't be read: its messages come again from the group's offset queue={}",
                         key);
@@ -131,7 +132,7 @@ final class LeaseTable implements StateTable {
     boolean handOver(Collection<PopQueue> queues) {
         return journal.read(
                 () -> {
-                    queues.forEach(PopQueue::handOver);
+                    queues.forEach(it -> it.endings().handOver());
                     return write(queues, true);
                 });
     }
@@ -148,7 +149,7 @@ final class LeaseTable implements StateTable {
         List<OffsetRow> committed = new ArrayList<>();
         Map<PopQueue, LeaseRow> changed = new LinkedHashMap<>();
         for (PopQueue queue : queues) {
-            Optional<LeaseRow> row = queue.takeChange();
+            Optional<LeaseRow> row = queue.ledger().takeChange();
             if (row.isEmpty()) {
                 continue;
             }
@@ -175,7 +176,7 @@ final class LeaseTable implements StateTable {
         boolean isRecorded = mayAppend && offsets.recordWith(committed, this, entries);
         journal.changeLocally(this, () -> apply(entries, 0));
         if (mayAppend && !isRecorded) {
-            changed.forEach(PopQueue::keepChange);
+            changed.forEach((queue, row) -> queue.ledger().keepChange(row));
         }
         long end = store.offsets().max();
         unflushed.replaceAll((key, known) -> Math.min(known, end));

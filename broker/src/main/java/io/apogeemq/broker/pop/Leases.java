@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  *   time of the last change - pop time; attempts; state * 2 + (1 if orderly)
  * </pre>
  *
- * <p>Threads: guarded by the monitor of its {@link PopQueue}.
+ * <p>Threads: guarded by the monitor of its {@link Ledger}.
  */
 final class Leases {
     static final int NONE = -1;

@@ -62,7 +62,7 @@ final class LookAhead {
             return;
         }
         for (int reads = 0; reads < MAX_READS; reads++) {
-            int room = Math.min(maxNew - added, queue.roomAhead(wanted, ask.lookAhead()));
+            int room = Math.min(maxNew - added, queue.byKey().roomAhead(wanted, ask.lookAhead()));
             if (room <= 0 || !readOn(Math.min(room, MESSAGES_PER_READ))) {
                 return;
             }
@@ -73,16 +73,17 @@ final class LookAhead {
     /** Of those from before a restart, or from before the group had the attribute. True if all are known. */
     private boolean readKeysOfLeases() {
         for (int reads = 0; reads < MAX_READS * MESSAGES_PER_READ; reads++) {
-            long offset = queue.firstWithoutKey();
+            long offset = queue.byKey().firstWithoutKey();
             if (offset < 0) {
                 return true;
             }
             QueueRead result = round.readAt(queue, offset);
             try (var found = result instanceof ReadResult.Found it ? it : null) {
                 if (result.isGone(offset)) {
-                    queue.forget(offset);
+                    queue.endings().forget(offset);
                 } else if (found != null) {
-                    queue.setKey(offset, hash(keyOf(SourceRecord.of(found.slices().get(0)))));
+                    queue.byKey()
+                            .setKey(offset, hash(keyOf(SourceRecord.of(found.slices().get(0)))));
                 } else {
                     return false;
                 }
@@ -118,12 +119,12 @@ final class LookAhead {
     }
 
     private boolean lineUp(long from, long[] offsets, long[] keys, long end) {
-        if (queue.lineUp(from, offsets, keys, end, ask.lookAhead())) {
+        if (queue.byKey().lineUp(from, offsets, keys, end, ask.lookAhead())) {
             added += offsets.length;
             return true;
         }
         // Another pop was faster, or a key is on the shelf.
         return queue.next(false) != from
-                || (queue.mayHaveShelved(keys) && round.fetchKeys(queue, keys));
+                || (queue.shelving().mayHaveAny(keys) && round.fetchKeys(queue, keys));
     }
 }

@@ -7,7 +7,7 @@ import java.util.Arrays;
  * delivered before, as in RocketMQ. That includes the times when it only waited behind another one, so dead letters
  * follow a count of their own. Nothing here is recorded: after a restart the first message has all its attempts again.
  *
- * <p>Threads: guarded by the monitor of its {@link PopQueue}.
+ * <p>Threads: guarded by the monitor of its {@link Ledger}.
  */
 final class OrderlyAttempts {
     private static final long NONE = -1;

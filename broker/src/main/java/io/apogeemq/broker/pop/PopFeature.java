@@ -273,10 +273,10 @@ public final class PopFeature {
                         && !popped.isPulled(group, topic)
                         && (clock.millis() - found.lastPopMillis() < ACTIVE_MILLIS
                                 || found.knownQueues().stream()
-                                        .anyMatch(it -> it.standing().isPresent())));
+                                        .anyMatch(it -> it.ledger().standing().isPresent())));
     }
 
-    /** See {@link PopQueue#finish}. */
+    /** See {@link Endings#finish}. */
     void finish(String group, String storedTopic, List<CopyRange> ranges) {
         Set<PopQueue> changed = new LinkedHashSet<>();
         for (CopyRange range : ranges) {
@@ -287,7 +287,7 @@ public final class PopFeature {
                                     () ->
                                             popped.findOrAdd(group, storedTopic)
                                                     .queue(TopicMark.ORIGINAL, id));
-            queue.finish(range.fromOffset(), range.endOffset());
+            queue.endings().finish(range.fromOffset(), range.endOffset());
             changed.add(queue);
         }
         table.record(changed);
@@ -297,13 +297,18 @@ public final class PopFeature {
     public Optional<LeaseState> lease(String group, String storedTopic, int queueId, long offset) {
         return queue(group, storedTopic, queueId)
                 .filter(it -> popped.shelver().fetch(it, offset, true))
-                .flatMap(it -> it.lease(offset));
+                .flatMap(it -> it.ledger().lease(offset));
     }
 
     /** Of a group that is ordered by key: the popped messages of a queue that others have waited for longest. */
     public List<KeyHold> oldestKeyHolds(String group, String storedTopic, int queueId, int max) {
         return queue(group, storedTopic, queueId)
-                .map(it -> it.oldestHolds(max, serving.orElseThrow().gate.lookAhead(it.owner())))
+                .map(
+                        it ->
+                                it.byKey()
+                                        .oldestHolds(
+                                                max,
+                                                serving.orElseThrow().gate.lookAhead(it.owner())))
                 .orElse(List.of());
     }
 

@@ -80,7 +80,7 @@ final class PopTopic implements PopQueue.Home {
         for (int id = known.length; id < more.length; id++) {
             more[id] = new PopQueue(this, mark, id, all.offsets());
             if (isClosed) {
-                more[id].close();
+                more[id].ledger().close();
             }
         }
         queues.set(mark.code(), more);
@@ -148,7 +148,7 @@ final class PopTopic implements PopQueue.Home {
 
     void chargeRestored(Account server) {
         chargeTo(server);
-        knownQueues().forEach(PopQueue::chargeAnew);
+        knownQueues().forEach(it -> it.ledger().chargeAnew());
     }
 
     Account payer() {
@@ -156,7 +156,7 @@ final class PopTopic implements PopQueue.Home {
     }
 
     void stopCharging() {
-        knownQueues().forEach(PopQueue::stopCharging);
+        knownQueues().forEach(it -> it.ledger().stopCharging());
     }
 
     int leasesOfGroup() {
@@ -183,7 +183,7 @@ final class PopTopic implements PopQueue.Home {
 
     synchronized void close() {
         isClosed = true;
-        knownQueues().forEach(PopQueue::close);
+        knownQueues().forEach(it -> it.ledger().close());
         all.longPolls().unshare(storedTopics, waiting);
     }
 }

@@ -107,7 +107,7 @@ final class PopTopics {
         OfGroup ofGroup = byGroup.get(group);
         if (ofGroup != null) {
             for (PopTopic topic : ofGroup.byTopic.values()) {
-                topic.knownQueues().forEach(queue -> queue.giveBackHeld(holder, now));
+                topic.knownQueues().forEach(queue -> queue.receipts().giveBackHeld(holder, now));
             }
         }
     }

@@ -102,7 +102,7 @@ final class PoppedRecords {
         for (Run run : runs) {
             run.slices.forEach(MappedSlice::close);
             for (long offset : run.offsets) {
-                run.queue.takeBack(offset, grant.popTime());
+                run.queue.receipts().takeBack(offset, grant.popTime());
             }
         }
         runs.clear();

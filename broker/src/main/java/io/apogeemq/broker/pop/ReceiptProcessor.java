@@ -2,7 +2,7 @@ package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
-import io.apogeemq.broker.pop.PopQueue.Validity;
+import io.apogeemq.broker.pop.Receipts.Validity;
 import io.apogeemq.broker.pull.Reads;
 import io.apogeemq.broker.topic.LightTopics;
 import io.apogeemq.common.concurrent.Clock;
@@ -116,9 +116,9 @@ final class ReceiptProcessor {
     }
 
     private Validity acknowledge(PopQueue queue, long offset, long popTime, boolean mayBlock) {
-        Validity validity = queue.acknowledge(offset, popTime);
+        Validity validity = queue.receipts().acknowledge(offset, popTime);
         while (validity == Validity.SHELVED && popped.shelver().fetch(queue, offset, mayBlock)) {
-            validity = queue.acknowledge(offset, popTime);
+            validity = queue.receipts().acknowledge(offset, popTime);
         }
         return validity;
     }
@@ -166,7 +166,7 @@ final class ReceiptProcessor {
                 Validity validity =
                         mayBlock
                                 ? acknowledge(queue, offset, acks.popTime(), true)
-                                : queue.acknowledge(offset, acks.popTime());
+                                : queue.receipts().acknowledge(offset, acks.popTime());
                 if (validity == Validity.SHELVED) {
                     int rest = i;
                     awaitShelf(
@@ -208,11 +208,16 @@ final class ReceiptProcessor {
         OptionalLong popTime =
                 queue == null
                         ? OptionalLong.empty()
-                        : queue.change(
-                                header.offset(), receipt.popTime(), now, deadline, isGivenBack);
+                        : queue.receipts()
+                                .change(
+                                        header.offset(),
+                                        receipt.popTime(),
+                                        now,
+                                        deadline,
+                                        isGivenBack);
         if (popTime.isEmpty()
                 && queue != null
-                && queue.mayHold(header.offset(), receipt.popTime())) {
+                && queue.receipts().mayHold(header.offset(), receipt.popTime())) {
             if (popped.shelver().fetch(queue, header.offset(), mayBlock)) {
                 change(header, channel, isGivenBack, reply, mayBlock);
             } else {

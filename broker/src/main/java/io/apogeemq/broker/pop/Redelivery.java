@@ -216,7 +216,7 @@ final class Redelivery {
         PopQueue queue = popped.queue(isV2 ? TopicMark.RETRY_V2 : TopicMark.RETRY_V1, 0);
         Optional<String> created =
                 created(TopicConfig.of(queue.topic(), 1, 1, QueuePermission.READ_WRITE));
-        created.ifPresent(topic -> queue.startAt(store.minOffset(topic, 0)));
+        created.ifPresent(topic -> queue.ledger().startAt(store.minOffset(topic, 0)));
         created.flatMap(topics::find).ifPresent(topic -> Ranking.addLevels(topics, topic, popped));
         return created;
     }

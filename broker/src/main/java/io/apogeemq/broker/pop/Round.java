@@ -155,7 +155,7 @@ final class Round {
 
     /** Also with a full answer: a new group begins in all queues at once, and the next pop must be woken. */
     void visit(PopQueue queue) {
-        if ((ask.isByKey() || queue.isByKey()) && !queue.adapt(ask.order())) {
+        if ((ask.isByKey() || queue.ledger().isByKey()) && !queue.adapt(ask.order())) {
             return;
         }
         if (ask.isByKey()) {
@@ -192,7 +192,7 @@ final class Round {
         if (queue.next(false) == ConsumerOffsets.NO_OFFSET) {
             start(queue);
         }
-        queue.takeBackAttempt(ask.attemptId());
+        queue.receipts().takeBackAttempt(ask.attemptId());
         if (room() > 0) {
             var ahead = new LookAhead(this, queue);
             ahead.run(room(), maxNew);
@@ -215,7 +215,7 @@ final class Round {
         long begin = store.minOffset(queue.topic(), queue.queueId());
         long end = store.maxOffset(queue.topic(), queue.queueId());
         if (ask.startsAtFirst() || queue.mark() != TopicMark.ORIGINAL || begin >= end) {
-            queue.startAt(begin);
+            queue.ledger().startAt(begin);
         } else if (!mayBlock) {
             later = Later.ON_DISK;
         } else {
@@ -224,7 +224,7 @@ final class Round {
                     begin == store.firstOffset(queue.topic(), queue.queueId())
                             && first != Long.MAX_VALUE
                             && !store.isCold(first);
-            queue.startAt(isYoung ? begin : end - 1);
+            queue.ledger().startAt(isYoung ? begin : end - 1);
         }
     }
 
@@ -383,7 +383,7 @@ final class Round {
                 long offset = leased.get(index).offset();
                 QueueRead result = readReturned(queue, offset);
                 if (result.isGone(offset) || result instanceof QueueRead.Filtered) {
-                    queue.acknowledge(offset, popTime);
+                    queue.receipts().acknowledge(offset, popTime);
                     hasPassedMessages = true; // the next of its key is ready now
                 } else if (result instanceof ReadResult.Found found) {
                     taken.add(leased.get(index));
@@ -396,7 +396,7 @@ final class Round {
             }
         } finally {
             leased.subList(index, leased.size())
-                    .forEach(it -> queue.takeBack(it.offset(), popTime));
+                    .forEach(it -> queue.receipts().takeBack(it.offset(), popTime));
             if (!taken.isEmpty()) {
                 boolean isNew = ask.isByKey() && taken.stream().allMatch(it -> it.attempts() == 0);
                 records.add(

@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
  *
  * <p>In a queue that is ordered by key, no other lease has the key of a shelved one.
  *
- * <p>Threads: guarded by the monitor of its {@link PopQueue}.
+ * <p>Threads: guarded by the monitor of its {@link Ledger}.
  */
 final class Shelf {
     /** Its pages are recorded among the {@link LeasePages}, with the numbers from this one on. */

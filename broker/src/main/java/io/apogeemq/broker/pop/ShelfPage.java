@@ -15,7 +15,7 @@ import java.util.Objects;
  *   for each run of offsets: its distance from the run before, and its length
  * </pre>
  *
- * <p>Threads: written under the monitor of its {@link PopQueue}. The volatile fields may be read without it.
+ * <p>Threads: written under the monitor of its {@link Ledger}. The volatile fields may be read without it.
  */
 final class ShelfPage {
     static final int MAX_LEASES = 1024;

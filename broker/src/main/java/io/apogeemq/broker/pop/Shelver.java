@@ -50,34 +50,34 @@ final class Shelver {
 
     /** Shelves what waits in a queue. Smaller pages join in, so that a trickle does not make many. */
     void shelve(PopQueue queue) {
-        boolean isPilingUp = queue.putOffInHeap() > 4 * SUPPLY;
+        boolean isPilingUp = queue.shelving().putOffInHeap() > 4 * SUPPLY;
         long dueAfter = isPilingUp ? 0 : clock.millis() + SOON_MILLIS;
-        int count = queue.shelvable(dueAfter).size();
+        int count = queue.shelving().shelvable(dueAfter).size();
         if (count < Shelf.MIN_LEASES) {
             return;
         }
-        List<ShelfPage> pages = queue.shelfPages(it -> !it.isReady());
+        List<ShelfPage> pages = queue.shelving().pages(it -> !it.isReady());
         for (int i = pages.size() - 1; i >= 0; i--) {
             if (pages.get(i).count() <= Math.min(count, ShelfPage.MAX_LEASES - count)) {
                 count += pages.get(i).count();
                 fetch(queue, pages.get(i), any -> true, true);
             }
         }
-        queue.shelve(dueAfter);
+        queue.shelving().shelve(dueAfter);
     }
 
     /** Appends the content of new pages. It stays in the heap while the log is full, or has not confirmed it. */
     void write(PopQueue queue) {
-        for (ShelfPage page : queue.shelfPages(it -> it.content().length > 0)) {
+        for (ShelfPage page : queue.shelving().pages(it -> it.content().length > 0)) {
             if (page.physicalOffset() == ShelfPage.UNWRITTEN) {
                 OptionalLong at =
                         journal.deposit(new StateEntry(TABLE, key(queue, page), page.content()));
                 if (at.isEmpty()) {
                     return;
                 }
-                queue.changePage(page, it -> it.writtenAt(at.getAsLong()));
+                queue.shelving().changePage(page, it -> it.writtenAt(at.getAsLong()));
             } else if (page.physicalOffset() < store.confirmed().value()) {
-                queue.changePage(page, ShelfPage::dropContent);
+                queue.shelving().changePage(page, ShelfPage::dropContent);
             }
         }
     }
@@ -85,12 +85,14 @@ final class Shelver {
     /** Brings back the next leases whose time is over, and returns whether there were any. Without room within the
      * limits, those that consumers have count as the supply. */
     boolean fetchDue(PopQueue queue, boolean hasRoom) {
-        if (queue.inHeap(State.READY) + (hasRoom ? 0 : queue.inHeap(State.OUT)) >= SUPPLY) {
+        if (queue.shelving().inHeap(State.READY)
+                        + (hasRoom ? 0 : queue.shelving().inHeap(State.OUT))
+                >= SUPPLY) {
             return false;
         }
         long now = clock.millis();
         var due = new Due(now);
-        List<ShelfPage> pages = new ArrayList<>(queue.shelfPages(it -> it.due() <= now));
+        List<ShelfPage> pages = new ArrayList<>(queue.shelving().pages(it -> it.due() <= now));
         if (pages.isEmpty()) {
             return false;
         }
@@ -124,7 +126,7 @@ final class Shelver {
     boolean fetch(PopQueue queue, long offset, boolean mayBlock) {
         Predicate<Shelved> isNear =
                 it -> it.offset() >= offset && it.offset() <= offset + READ_AHEAD;
-        return queue.shelfPages(it -> it.has(offset)).stream()
+        return queue.shelving().pages(it -> it.has(offset)).stream()
                 .allMatch(page -> fetch(queue, page, isNear, mayBlock));
     }
 
@@ -133,7 +135,7 @@ final class Shelver {
         int[] hashes = Arrays.stream(keys).mapToInt(Long::hashCode).sorted().toArray();
         Predicate<Shelved> isAlike =
                 it -> Arrays.binarySearch(hashes, Long.hashCode(it.key())) >= 0;
-        List<ShelfPage> pages = queue.shelfPages(it -> it.mayHaveAny(keys));
+        List<ShelfPage> pages = queue.shelving().pages(it -> it.mayHaveAny(keys));
         return (mayBlock || pages.size() <= READ_AHEAD)
                 && pages.stream().allMatch(page -> fetch(queue, page, isAlike, mayBlock));
     }
@@ -148,20 +150,21 @@ final class Shelver {
             }
             content = journal.deposited(at, TABLE, key(queue, page)).orElse(content);
         }
-        if (content.length == 0 || !queue.unshelve(page, Shelved.decode(content), isWanted)) {
+        if (content.length == 0
+                || !queue.shelving().unshelve(page, Shelved.decode(content), isWanted)) {
             forgetDeleted(queue);
             if (page.count() > 0 && losses.pass() != LogThrottle.SUPPRESSED) {
                 log.warn(
                         "the log lacks the times of messages that wait for a retry, so they may come early page={}",
                         key(queue, page));
             }
-            queue.unshelveLost(page, isWanted, clock.millis());
+            queue.shelving().unshelveLost(page, isWanted, clock.millis());
         }
         return true;
     }
 
     private void forgetDeleted(PopQueue queue) {
-        queue.forgetShelvedBelow(store.minOffset(queue.topic(), queue.queueId()));
+        queue.shelving().forgetBelow(store.minOffset(queue.topic(), queue.queueId()));
     }
 
     private static String key(PopQueue queue, ShelfPage page) {

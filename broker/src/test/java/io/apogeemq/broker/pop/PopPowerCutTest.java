@@ -117,11 +117,12 @@ class PopPowerCutTest {
             case 6 -> {
                 clock.advanceMillis(random.nextInt(600));
                 popped.shelver().fetchDue(queue, true);
-                queue.expire(clock.millis(), false, 100)
-                        .forEach(lease -> queue.end(lease.offset(), false));
+                queue.endings()
+                        .expire(clock.millis(), false, 100)
+                        .forEach(lease -> queue.endings().end(lease.offset(), false));
             }
             case 7 -> loops.takeTurn(random);
-            case 8 -> queue.shelve(0);
+            case 8 -> queue.shelving().shelve(0);
             case 9 -> popped.shelver().write(queue);
             default -> useReceipt(queue);
         }
@@ -168,18 +169,20 @@ class PopPowerCutTest {
         Held message = held.remove(isOrderly ? 0 : random.nextInt(held.size()));
         popped.shelver().fetch(queue, message.offset, true);
         if (random.nextInt(isOrderly ? 10 : 3) == 0) {
-            queue.change(
-                    message.offset,
-                    message.popTime,
-                    clock.millis(),
-                    clock.millis() + random.nextInt(500),
-                    random.nextBoolean());
+            queue.receipts()
+                    .change(
+                            message.offset,
+                            message.popTime,
+                            clock.millis(),
+                            clock.millis() + random.nextInt(500),
+                            random.nextBoolean());
             if (isOrderly) {
                 held.clear();
             } else if (random.nextBoolean()) {
                 held.add(message);
             }
-        } else if (queue.acknowledge(message.offset, message.popTime) == PopQueue.Validity.VALID) {
+        } else if (queue.receipts().acknowledge(message.offset, message.popTime)
+                == Receipts.Validity.VALID) {
             acknowledged.set((int) message.offset);
             ackedInThisTerm.set((int) message.offset);
         }
