@@ -48,6 +48,7 @@ public interface MessageReads {
     /**
      * Passes all messages of a queue from an offset on to {@code use}, in order. What is damaged and
      * can't be repaired is left out; this waits for a repair. Each slice is valid until that returns.
+     * Nothing is passed if the log does not have that offset.
      */
     void readToEnd(String topic, int queueId, long queueOffset, Consumer<MappedSlice> use);
 

@@ -325,8 +325,10 @@ public final class MessageStore
 
     @Override
     public void readToEnd(String topic, int queueId, long queueOffset, Consumer<MappedSlice> use) {
-        queues().cursor(topic, queueId, queueOffset)
-                .readTo(Long.MAX_VALUE, () -> true, found -> found.slices().forEach(use));
+        if (queueOffset >= logMinOffset(topic, queueId)) {
+            queues().cursor(topic, queueId, queueOffset)
+                    .readTo(Long.MAX_VALUE, () -> true, found -> found.slices().forEach(use));
+        }
     }
 
     @Override

@@ -166,6 +166,7 @@ class MessageStoreTest {
             List<Long> read = new ArrayList<>();
 
             store.readToEnd("t", 0, 100, slice -> read.add(slice.physicalOffset()));
+            store.readToEnd("t", 0, MessageStore.NONE, slice -> read.add(slice.physicalOffset()));
 
             assertEquals(appended.subList(100, 2500), read);
             assertEquals(appended.get(100), store.physicalOffset("t", 0, 100));
