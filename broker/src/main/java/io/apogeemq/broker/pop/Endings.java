@@ -10,7 +10,7 @@ import java.util.List;
  * <p>Threads: any. Each step holds the monitor of the {@link Ledger}.
  */
 final class Endings {
-    /** A move makes no more leases in the heap. It is more than a usual look-ahead. */
+    /** A queue that is ordered by key gets no more ready leases at once. It is more than a usual look-ahead. */
     private static final int MAX_READY = 8192;
 
     private final PopQueue queue;
@@ -98,9 +98,8 @@ final class Endings {
     void handOver() {
         synchronized (ledger) {
             ledger.follow();
-            ledger.rewindToShelf(); // below the committed offset, a release without a shelf would
-            // lose it
-
+            // Below the committed offset, a release without a shelf would lose it.
+            ledger.rewindToShelf();
             if (ledger.isByKey() || ledger.hasOrderlyLeases()) {
                 ledger.rewind();
             } else if (leases.firstFrom(ledger.committed()) != Leases.NONE) {
@@ -143,7 +142,7 @@ final class Endings {
                 return; // without their keys they can't be shelved, so the range comes again
             }
             while (ledger.next() < from) {
-                if (leases.count(State.READY) >= MAX_READY) {
+                if (leases.count(State.READY) >= ShelfPage.MAX_LEASES) {
                     queue.shelving().shelveReady();
                 }
                 readyNext();

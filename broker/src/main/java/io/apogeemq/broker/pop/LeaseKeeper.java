@@ -220,7 +220,7 @@ final class LeaseKeeper implements AutoCloseable {
                 }
             } else if (before == null
                     && ending.size() < BATCH
-                    && popped.shelver().fetchDue(queue, gate.room(queue.owner()) > 0)) {
+                    && popped.shelver().fetchDue(queue, () -> gate.room(queue.owner()) > 0)) {
                 expiryDueNanos = clock.nanoTime();
             }
             recordAsked();

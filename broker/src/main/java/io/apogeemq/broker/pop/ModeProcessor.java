@@ -94,10 +94,11 @@ final class ModeProcessor implements RequestProcessor {
                             return List.of(ConsumeModes.entry(mode));
                         });
         if (mode.mode() == RequestMode.Mode.PULL) {
-            leases.handOver(
+            List<PopQueue> queues =
                     popped.findOrAdd(group, mode.topic()).knownQueues().stream()
                             .filter(it -> it.mark() == TopicMark.ORIGINAL)
-                            .toList());
+                            .toList();
+            popped.shelver().withEmptyShelves(queues, () -> leases.handOver(queues));
         }
         popped.longPolls().wakeGroup(group, mode.topic());
         groups.rebalance(group);

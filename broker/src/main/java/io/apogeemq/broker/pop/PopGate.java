@@ -234,16 +234,23 @@ final class PopGate {
 
     /** How many more messages the group may lease. */
     int room(PopTopic topic) {
+        long bytes = Leases.PLACE_BYTES + headroom(topic);
         // A group that has acknowledged everything goes on, whatever its user's other groups hold.
         boolean goesOn =
-                topic.leasesOfGroup() == 0
-                        && topic.payer().fitsWithReserve(Holding.LEASES, Leases.PLACE_BYTES);
-        if (!goesOn && !topic.payer().hasRoom(Holding.LEASES, Leases.PLACE_BYTES)) {
+                topic.leasesOfGroup() == 0 && topic.payer().fitsWithReserve(Holding.LEASES, bytes);
+        if (!goesOn && !topic.payer().hasRoom(Holding.LEASES, bytes)) {
             return 0;
         }
         Limits now = limits;
         return Math.max(
                 0, Math.min(now.perGroup - topic.leasesOfGroup(), now.total - popped.leases()));
+    }
+
+    /** Waiting leases can stay for days. A topic that has many stops early, and leaves memory for the user's other work. */
+    private static long headroom(PopTopic topic) {
+        return Math.min(
+                topic.leasesAside() * Leases.PLACE_BYTES,
+                topic.payer().user().bytes(Holding.LEASES) / 8);
     }
 
     /** A few leases that are put off stay in the heap. They cost no reads there, and every release can take them over. */

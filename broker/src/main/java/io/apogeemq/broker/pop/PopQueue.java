@@ -301,7 +301,9 @@ final class PopQueue {
                 if (ledger.hasOrderlyLeases()) {
                     ledger.rewind();
                 }
-                ledger.rewindToShelf(); // its keys are not known
+                if (ledger.shelf().size() > 0) {
+                    return false; // its keys are not known
+                }
                 ledger.beginLines();
             }
             return true;

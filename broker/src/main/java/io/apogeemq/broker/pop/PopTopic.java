@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ final class PopTopic implements PopQueue.Home {
     private final String group;
     private final List<String> storedTopics; // by mark
     private final AtomicInteger leasesOfGroup;
+    private final AtomicLong leasesAside = new AtomicLong();
     private final WaitList waiting;
     private final AtomicReferenceArray<PopQueue[]> queues =
             new AtomicReferenceArray<>(MARKS); // grow under this monitor
@@ -163,7 +165,15 @@ final class PopTopic implements PopQueue.Home {
         return leasesOfGroup.get();
     }
 
+    /** Those of this topic that are put off or shelved. */
+    long leasesAside() {
+        return leasesAside.get();
+    }
+
     void countLeases(int more, int moreAside) {
+        if (moreAside != 0) {
+            leasesAside.addAndGet(moreAside);
+        }
         leasesOfGroup.addAndGet(more);
         all.countLeases(more, moreAside);
     }

@@ -155,7 +155,7 @@ final class Round {
 
     /** Also with a full answer: a new group begins in all queues at once, and the next pop must be woken. */
     void visit(PopQueue queue) {
-        if ((ask.isByKey() || queue.ledger().isByKey()) && !queue.adapt(ask.order())) {
+        if ((ask.isByKey() || queue.ledger().isByKey()) && !adapt(queue)) {
             return;
         }
         if (ask.isByKey()) {
@@ -186,6 +186,20 @@ final class Round {
         if (records.messages() > 0 && (left > 0 || hasReturned)) {
             queue.offer();
         }
+    }
+
+    /** An order by key can begin only with an empty shelf. */
+    private boolean adapt(PopQueue queue) {
+        if (!ask.isByKey() || queue.ledger().isByKey() || queue.shelving().size() == 0) {
+            return queue.adapt(ask.order());
+        }
+        if (!mayBlock) {
+            noted(Later.ON_DISK);
+            return false;
+        }
+        return queue.owner()
+                .shelver()
+                .withEmptyShelves(List.of(queue), () -> queue.adapt(Order.KEY));
     }
 
     private void visitByKey(PopQueue queue) {

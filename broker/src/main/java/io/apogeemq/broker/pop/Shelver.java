@@ -3,6 +3,7 @@ package io.apogeemq.broker.pop;
 import io.apogeemq.broker.pop.Leases.State;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.store.MessageStore;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * names it, and when another message has its key.
  *
  * <p>Threads: {@link #shelve}, {@link #write} and {@link #fetchDue} run on the thread {@code pop}; the others on any. No queue is
- * locked while the log is read or written.
+ * locked while the log is read or written. Its monitor keeps leases from being shelved while shelves are emptied.
  */
 final class Shelver {
     private static final Logger log = LoggerFactory.getLogger(Shelver.class);
@@ -36,6 +38,11 @@ final class Shelver {
     /** So many due or ready leases of a queue are enough to work on. */
     private static final int SUPPLY = 512;
 
+    /** So many leases of a topic may return to the heap at once, each at this price. */
+    private static final int MAX_RETURNING = 100_000;
+
+    private static final int RETURNING_BYTES = 400;
+
     private final StateJournal journal;
     private final MessageStore store;
     private final Clock clock;
@@ -49,7 +56,7 @@ final class Shelver {
     }
 
     /** Shelves what waits in a queue. Smaller pages join in, so that a trickle does not make many. */
-    void shelve(PopQueue queue) {
+    synchronized void shelve(PopQueue queue) {
         boolean isPilingUp = queue.shelving().putOffInHeap() > 4 * SUPPLY;
         long dueAfter = isPilingUp ? 0 : clock.millis() + SOON_MILLIS;
         int count = queue.shelving().shelvable(dueAfter).size();
@@ -82,18 +89,12 @@ final class Shelver {
         }
     }
 
-    /** Brings back the next leases whose time is over, and returns whether there were any. Without room within the
-     * limits, those that consumers have count as the supply. */
-    boolean fetchDue(PopQueue queue, boolean hasRoom) {
-        if (queue.shelving().inHeap(State.READY)
-                        + (hasRoom ? 0 : queue.shelving().inHeap(State.OUT))
-                >= SUPPLY) {
-            return false;
-        }
+    /** Brings back the next leases whose time is over, and returns whether there were any. */
+    boolean fetchDue(PopQueue queue, BooleanSupplier hasRoom) {
         long now = clock.millis();
         var due = new Due(now);
         List<ShelfPage> pages = new ArrayList<>(queue.shelving().pages(it -> it.due() <= now));
-        if (pages.isEmpty()) {
+        if (pages.isEmpty() || isSupplied(queue.shelving(), hasRoom.getAsBoolean())) {
             return false;
         }
         forgetDeleted(queue);
@@ -103,6 +104,11 @@ final class Shelver {
             fetch(queue, pages.get(i), due, true);
         }
         return due.taken > 0;
+    }
+
+    /** Without room within the limits, the leases that consumers have count as the supply. */
+    private static boolean isSupplied(Shelving queue, boolean hasRoom) {
+        return queue.inHeap(State.READY) + (hasRoom ? 0 : queue.inHeap(State.OUT)) >= SUPPLY;
     }
 
     private static final class Due implements Predicate<Shelved> {
@@ -140,6 +146,36 @@ final class Shelver {
                 && pages.stream().allMatch(page -> fetch(queue, page, isAlike, mayBlock));
     }
 
+    /**
+     * Takes a step that needs all leases in the heap; may block. A queue whose shelf does not fit there begins again at
+     * its first shelved message.
+     */
+    synchronized boolean withEmptyShelves(List<PopQueue> queues, BooleanSupplier step) {
+        for (PopQueue queue : queues) {
+            if (queue.shelving().size() > 0 && fitsIntoHeap(queue)) {
+                queue.shelving()
+                        .pages(any -> true)
+                        .forEach(page -> fetch(queue, page, any -> true, true));
+            }
+            rewind(queue);
+        }
+        return step.getAsBoolean();
+    }
+
+    private static boolean fitsIntoHeap(PopQueue queue) {
+        long bytes = (long) queue.shelving().size() * RETURNING_BYTES;
+        return queue.owner().leasesAside() <= MAX_RETURNING
+                && queue.owner().payer().fits(Holding.LEASES, bytes);
+    }
+
+    private static void rewind(PopQueue queue) {
+        if (queue.shelving().rewind()) {
+            log.warn(
+                    "messages that wait for a retry can't return to the heap, so all from the first of them come again queue={}",
+                    LeaseTable.key(queue));
+        }
+    }
+
     private boolean fetch(
             PopQueue queue, ShelfPage page, Predicate<Shelved> isWanted, boolean mayBlock) {
         byte[] content = page.content();
@@ -152,15 +188,26 @@ final class Shelver {
         }
         if (content.length == 0
                 || !queue.shelving().unshelve(page, Shelved.decode(content), isWanted)) {
-            forgetDeleted(queue);
-            if (page.count() > 0 && losses.pass() != LogThrottle.SUPPRESSED) {
-                log.warn(
-                        "the log lacks the times of messages that wait for a retry, so they may come early page={}",
-                        key(queue, page));
-            }
-            queue.shelving().unshelveLost(page, isWanted, clock.millis());
+            replaceLost(queue, page, isWanted);
         }
         return true;
+    }
+
+    private void replaceLost(PopQueue queue, ShelfPage page, Predicate<Shelved> isWanted) {
+        forgetDeleted(queue);
+        if (page.count() == 0) {
+            return;
+        }
+        if (losses.pass() != LogThrottle.SUPPRESSED) {
+            log.warn(
+                    "the log lacks the times of messages that wait for a retry, so they may come early page={}",
+                    key(queue, page));
+        }
+        if (queue.ledger().isByKey() && !fitsIntoHeap(queue)) {
+            rewind(queue);
+        } else {
+            queue.shelving().unshelveLost(page, isWanted, clock.millis());
+        }
     }
 
     private void forgetDeleted(PopQueue queue) {

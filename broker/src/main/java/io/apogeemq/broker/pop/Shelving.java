@@ -25,6 +25,12 @@ final class Shelving {
         this.leases = ledger.leases();
     }
 
+    int size() {
+        synchronized (ledger) {
+            return ledger.shelf().size();
+        }
+    }
+
     int putOffInHeap() {
         synchronized (ledger) {
             return leases.putOff();
@@ -118,20 +124,34 @@ final class Shelving {
         }
     }
 
-    /** The same for a page whose content is lost. Without its keys, only reading the queue again keeps their order. */
+    /** The same for a page whose content is lost. If that had keys, all of it returns, and they are read as after a restart. */
     void unshelveLost(ShelfPage page, Predicate<Shelved> isWanted, long now) {
         synchronized (ledger) {
-            if (ledger.isByKey() && page.count() > 0) {
-                ledger.rewindToShelf();
+            List<Shelved> guessed =
+                    Arrays.stream(page.offsets())
+                            .mapToObj(it -> Shelved.guessed(it, page.due(), now))
+                            .toList();
+            if (ledger.isByKey()) {
+                unshelve(page, guessed, any -> true);
+                leases.endWaiting();
+                ledger.beginLines();
                 queue.offer();
             } else {
-                unshelve(
-                        page,
-                        Arrays.stream(page.offsets())
-                                .mapToObj(it -> Shelved.guessed(it, page.due(), now))
-                                .toList(),
-                        isWanted);
+                unshelve(page, guessed, isWanted);
             }
+        }
+    }
+
+    /** Has all from the first shelved message on come again; false if there is none. */
+    boolean rewind() {
+        synchronized (ledger) {
+            ledger.follow();
+            if (size() == 0) {
+                return false;
+            }
+            ledger.rewindToShelf();
+            queue.offer();
+            return true;
         }
     }
 

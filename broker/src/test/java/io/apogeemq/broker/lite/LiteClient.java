@@ -266,6 +266,10 @@ public final class LiteClient implements AutoCloseable {
 
     /** Ends the invisible time. */
     void putOff(List<PoppedLiteMessage> messages, boolean suspend) {
+        putOff(messages, 0, suspend);
+    }
+
+    void putOff(List<PoppedLiteMessage> messages, long millis, boolean suspend) {
         messages.forEach(
                 it ->
                         succeed(
@@ -273,7 +277,10 @@ public final class LiteClient implements AutoCloseable {
                                         RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
                                         new LiteReceiptHeader(
                                                 ChangeInvisibleTimeRequestHeader.of(
-                                                        group, topic, it.popped().receipt(), 0),
+                                                        group,
+                                                        topic,
+                                                        it.popped().receipt(),
+                                                        millis),
                                                 it.liteTopic(),
                                                 suspend))));
     }

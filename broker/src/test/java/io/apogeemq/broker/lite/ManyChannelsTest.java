@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.budget.Charge;
+import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -75,6 +77,42 @@ class ManyChannelsTest {
                     ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20,
                     startMillis,
                     Files.size(file(directory, "liteOffsets.json")) >> 20);
+        }
+    }
+
+    @Test
+    void thoseThatWaitForARetryLeaveMemoryForOtherGroups(@TempDir Path directory) {
+        try (var broker = new BrokerFixture(directory);
+                var failing =
+                        new LiteClient(broker.loops(), broker::address, "T", "G", "c")
+                                .create(LiteAttributes.WILDCARD, "true");
+                var working =
+                        new LiteClient(broker.loops(), broker::address, "U", "H", "d")
+                                .create(LiteAttributes.WILDCARD, "true")) {
+            succeed(
+                    failing,
+                    IntStream.range(0, AT_ONCE).mapToObj(i -> failing.message("s" + i, "m")));
+            working.send("a0");
+            // Others hold all but 200 kB of the limit and its reserve.
+            long limit = broker.budget().limit(Holding.LEASES);
+            Charge others =
+                    broker.budget()
+                            .own()
+                            .chargeAnyway(Holding.LEASES, limit + limit / 16 - 200_000);
+            try {
+                LiteClient.awaitThat(
+                        () -> {
+                            failing.putOff(
+                                    BrokerFixture.get(failing.popAsync(8, 0, "")),
+                                    LiteClient.HOUR,
+                                    false);
+                            return !broker.status().get("apogee.popsAtLimit").equals("0");
+                        });
+
+                assertEquals("a0:0", LiteClient.text(working.next(1)));
+            } finally {
+                others.release();
+            }
         }
     }
 

@@ -116,7 +116,7 @@ class PopPowerCutTest {
             case 5 -> journal.save();
             case 6 -> {
                 clock.advanceMillis(random.nextInt(600));
-                popped.shelver().fetchDue(queue, true);
+                popped.shelver().fetchDue(queue, () -> true);
                 queue.endings()
                         .expire(clock.millis(), false, 100)
                         .forEach(lease -> queue.endings().end(lease.offset(), false));

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.RequestCode;
@@ -21,8 +22,11 @@ import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.remoting.protocol.pop.Receipt;
 import io.apogeemq.store.RefusingFiles;
 import io.apogeemq.store.StoreConfig;
+import io.apogeemq.store.file.StoreLayout;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -160,11 +164,75 @@ class ShelfTest {
     }
 
     @Test
-    void aGroupThatIsOrderedByKeyLaterBeginsAgainAtItsShelf() {
+    void aGroupThatIsOrderedByKeyLaterKeepsItsAcknowledgementsAndTimes() {
+        start(new BrokerFixture(directory, LIMIT), "");
+        assertEquals(SUCCESS, group.ack(putOffAll().get(500)));
+
+        group.setGroup("'attributes':{'+order':'key'}");
+
+        expectOnlyItsKeyToWaitFor(7);
+        broker.skip(Duration.ofHours(2));
+        expectDifferent(MAILS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void pagesThatTheLogHasLostCostNoMessageAndRepeatNone(boolean isByKey) throws IOException {
+        start(new BrokerFixture(directory, LIMIT), "");
+        if (isByKey) {
+            group.setGroup("'attributes':{'+order':'key'}");
+        }
+        List<Receipt> receipts = putOffAll();
+        assertEquals(SUCCESS, group.ack(receipts.get(500)));
+        Popper.of(broker, "Later", 1).send(0, "no page ends the log");
+        broker.broker().close();
+        damagePages();
+        broker.restart();
+
+        assertEquals(SUCCESS, group.ack(receipts.get(3)));
+        if (isByKey) {
+            expectOnlyItsKeyToWaitFor(7);
+        }
+        assertEquals(List.of(), group.pop());
+        broker.skip(Duration.ofHours(2));
+        expectDifferent(MAILS - (isByKey ? 1 : 2));
+    }
+
+    @Test
+    void aClockThatGoesBackKeepsReceiptsAndMessages() {
+        start(new BrokerFixture(directory, LIMIT), "");
+        List<Receipt> receipts = putOffAll();
+        broker.distrustClock();
+
+        broker.skip(Duration.ofDays(-1));
+        assertEquals(SUCCESS, group.ack(receipts.get(3)));
+        assertEquals(SUCCESS, group.change(receipts.get(300), HOUR).code());
+        broker.skip(Duration.ofHours(26));
+
+        expectAllBut(1, 3);
+    }
+
+    @Test
+    void aSwitchToPullRepeatsNothingAndKeepsTheLeases() {
+        start(new BrokerFixture(directory, LIMIT), "");
+        List<Receipt> receipts = putOffAll();
+
+        group.setMode("PULL");
+
+        assertEquals(MAILS, group.committed(0));
+        broker.restart();
+        assertEquals(SUCCESS, group.ack(receipts.get(3)));
+        broker.skip(Duration.ofHours(2));
+        expectAllBut(1, 3);
+    }
+
+    @Test
+    void withoutMemoryAGroupThatIsOrderedByKeyLaterBeginsAgainAtItsShelf() {
         start(new BrokerFixture(directory, LIMIT), "");
         putOffAll();
 
         group.setGroup("'attributes':{'+order':'key'}");
+        withoutMemory(() -> broker.call(group.request()));
 
         expectAllBut(0);
     }
@@ -253,11 +321,11 @@ class ShelfTest {
     }
 
     @Test
-    void pullsSkipNoShelvedMessage() {
+    void withoutMemoryPullsBeginAtTheShelf() {
         start(new BrokerFixture(directory, LIMIT), "");
         putOffAll();
 
-        group.setMode("PULL");
+        withoutMemory(() -> group.setMode("PULL"));
 
         assertEquals(0, group.committed(0));
         assertEquals("0", broker.status().get("apogee.popLeases"));
@@ -306,6 +374,46 @@ class ShelfTest {
         awaitThat(() -> heapOfLeases() < MAILS * 36L);
         assertEquals(MAILS, waiting());
         return receipts;
+    }
+
+    private void withoutMemory(Runnable action) {
+        Charge all =
+                broker.budget()
+                        .own()
+                        .chargeAnyway(
+                                Holding.LEASES, broker.budget().limit(Holding.LEASES) * 9 / 8);
+        try {
+            action.run();
+        } finally {
+            all.release();
+        }
+    }
+
+    private void damagePages() throws IOException {
+        Path file = directory.resolve("data/store/commitlog").resolve(StoreLayout.segmentName(0));
+        String log = Files.readString(file, StandardCharsets.ISO_8859_1);
+        assertTrue(log.contains("pop-shelf"));
+        Files.writeString(file, log.replace("pop-shelf", "pop-?????"), StandardCharsets.ISO_8859_1);
+    }
+
+    private void expectOnlyItsKeyToWaitFor(int mail) {
+        group.sendWith(0, key(mail), "behind");
+        group.sendWith(0, key(-1), "free");
+        List<PoppedMessage> free = next();
+        assertEquals("free:0", counted(free));
+        group.ackAll(free);
+    }
+
+    /** So many different messages come, and no more. */
+    private void expectDifferent(int count) {
+        List<String> got = new ArrayList<>();
+        while (got.size() < count) {
+            List<PoppedMessage> more = next();
+            group.ackAll(more);
+            got.addAll(Popper.bodies(more));
+        }
+        assertEquals(count, got.stream().distinct().count());
+        awaitThat(() -> group.committed(0) == broker.maxOffset("Mails", 0));
     }
 
     /** Each comes once. */
