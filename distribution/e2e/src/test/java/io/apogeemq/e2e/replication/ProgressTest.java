@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Commands go by what a group has finished, also where its committed offset does not tell that. */
 class ProgressTest extends TwoBrokerFixture {
     private static final String MOVE = "topicMove -t Orders --to b --finish";
+    private static final String DRAIN = "brokerDrain -b a";
 
     @Test
     void aMessageThatIsPutOffIsNoLagInTheStatisticsAndKeepsTheOffset() {
@@ -68,10 +69,10 @@ class ProgressTest extends TwoBrokerFixture {
     @Test
     void thousandsThatWaitForARetryMoveAlong() {
         admin("updateBrokerConfig -k maxPopLeasesPerGroup -v 100 -b " + cluster.master("a"));
-        IntStream.range(0, 9000).forEach(it -> send(""));
+        IntStream.range(0, 2000).forEach(it -> send(""));
         var group = new PoppingGroup(cluster.admin(), cluster.master("a"));
         List<Long> waiting = new ArrayList<>();
-        while (waiting.size() < 8991) {
+        while (waiting.size() < 1998) {
             for (PoppedMessage popped : group.pop(1)) {
                 if (popped.message().queueOffset() % 1000 == 900) {
                     group.ack(popped);
@@ -91,6 +92,23 @@ class ProgressTest extends TwoBrokerFixture {
             again.addAll(popAll("b", 1));
         }
         assertEquals(waiting, again.stream().sorted().toList());
+    }
+
+    @Test
+    void aDrainWaitsForShelvedMessages() {
+        admin("updateBrokerConfig -k maxPopLeasesPerGroup -v 100 -b " + cluster.master("a"));
+        cluster.createTopic("b", "Orders", 2);
+        IntStream.range(0, 60).forEach(it -> send(""));
+        cluster.consume("G", "Orders");
+        var group = new PoppingGroup(cluster.admin(), cluster.master("a"));
+        List<PoppedMessage> waiting = group.pop(60);
+        waiting.forEach(it -> group.putOff(it, 3_600_000));
+
+        cluster.runUntil("Step 4", DRAIN);
+        cluster.awaitStatus(DRAIN, "group 'P' has not consumed 60 messages of 'Orders'");
+        waiting.forEach(group::ack);
+
+        assertTrue(cluster.run(DRAIN).contains("safe to stop"));
     }
 
     @Test

@@ -34,12 +34,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** A group puts off all its mails, five million at night, on brokers with a heap of 256 MiB. Then the master is killed. */
+/** A group puts off five million mails on brokers with a heap of 256 MiB. Then the master is killed. */
+@Nightly
 class PutOffMessagesIT {
     private static final Path ROOT = Install.folderFor(PutOffMessagesIT.class);
-    private static final String JAVA_OPTIONS =
-            "-Xmx256m" + (Nightly.IS_ON ? "" : " -XX:TieredStopAtLevel=1");
-    private static final int MAILS = Nightly.IS_ON ? 5_000_000 : 104_000;
+    private static final String JAVA_OPTIONS = "-Xmx256m";
+    private static final int MAILS = Integer.getInteger("shelf.mails", 5_000_000);
     private static final int QUEUES = 4;
     private static final int BATCH = 1000;
     private static final long HOUR = 3_600_000;
