@@ -1,6 +1,7 @@
 package io.apogeemq.client.consumer;
 
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.connection.Durations;
 import io.apogeemq.client.connection.Registration;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.message.MessageExt;
@@ -342,7 +343,17 @@ final class PopDelivery {
         private void repeat(int messages, Duration delay) {
             failures++;
             failed = messages;
-            connections.timer().after(delay, this::schedule);
+            scheduleAfter(delay);
+        }
+
+        /** Waits in steps, so that a long delay keeps nothing that this member no longer subscribes to. */
+        private synchronized void scheduleAfter(Duration delay) {
+            if (delay.isZero() || open.isEmpty() || !source.stillWants(open.get(0))) {
+                schedule();
+            } else {
+                Duration step = Durations.min(delay, member.settings().timings().pullRetryDelay());
+                connections.timer().after(step, () -> scheduleAfter(delay.minus(step)));
+            }
         }
 
         /** Renews the leases, or ends a run that takes too long. */

@@ -287,8 +287,7 @@ final class PullLoop {
         PullMessageResponseHeader header = followSuggestion(response);
         boolean isOurs = response.fields().booleanOr(SendMessageResponseHeader.PACKED, false);
         ByteBuffer body = response.body().nioBuffer();
-        List<MessageExt> records =
-                isOurs ? RecordDecoder.decodeAndUnpack(body) : RecordDecoder.decodeAll(body);
+        List<MessageExt> records = RecordDecoder.decodePulled(body, queue, isOurs);
         if (!isOurs && UnpackedMessages.hasBatch(records)) {
             held.noteForeignBatches();
         }
@@ -368,13 +367,14 @@ final class PullLoop {
     /** The broker only compares hashes, which may collide, and does not look into packed batches. */
     private List<MessageExt> wanted(List<MessageExt> pulled) {
         TagExpression tags = filter.tagExpression();
-
+        if (tags.matchesAll()) {
+            return pulled;
+        }
         List<MessageExt> wanted = new ArrayList<>(pulled.size());
         for (MessageExt message : pulled) {
-            if (tags.matchesAll()
-                    || message.isPacked()
-                    || message.tags().filter(tags::matchesTag).isPresent()) {
-                wanted.add(message.receivedFrom(queue));
+            Optional<String> tag = message.tags();
+            if (message.isPacked() || (tag.isPresent() && tags.matchesTag(tag.get()))) {
+                wanted.add(message);
             }
         }
         return wanted;

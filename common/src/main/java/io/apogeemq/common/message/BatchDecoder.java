@@ -1,6 +1,7 @@
 package io.apogeemq.common.message;
 
 import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.topic.MessageQueue;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -102,12 +103,13 @@ public final class BatchDecoder {
     }
 
     public MessageProperties properties() {
-        return MessageProperties.parseLater(copy(propertiesPosition, propertiesLength));
+        return MessageProperties.parseLater(copy(propertiesPosition, propertiesLength), null);
     }
 
     /** The properties that reach a consumer, followed by those in {@code added}, which is shared and not copied. */
-    MessageProperties properties(byte[] added) {
-        return MessageProperties.parseLater(copy(propertiesPosition, propertiesLength), added);
+    MessageProperties properties(byte[] added, MessageQueue queueOrNull) {
+        return MessageProperties.parseLater(
+                copy(propertiesPosition, propertiesLength), added, queueOrNull);
     }
 
     private byte[] copy(int position, int length) {

@@ -105,13 +105,15 @@ public final class MessageProperties {
      *
      * @param bytes not copied, and must not be modified
      */
-    static MessageProperties parseLater(byte[] bytes) {
-        return bytes.length == 0 ? EMPTY : new MessageProperties(null, bytes, null, null);
+    static MessageProperties parseLater(byte[] bytes, MessageQueue queueOrNull) {
+        return bytes.length == 0 && queueOrNull == null
+                ? EMPTY
+                : new MessageProperties(null, bytes, null, queueOrNull);
     }
 
     /** The same for a message of a packed batch: what {@link BatchProperties} keeps, then what is added. */
-    static MessageProperties parseLater(byte[] bytes, byte[] added) {
-        return new MessageProperties(null, bytes, added, null);
+    static MessageProperties parseLater(byte[] bytes, byte[] added, MessageQueue queueOrNull) {
+        return new MessageProperties(null, bytes, added, queueOrNull);
     }
 
     MessageQueue queueOrNull() {

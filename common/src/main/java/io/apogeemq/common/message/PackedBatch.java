@@ -134,7 +134,7 @@ public final class PackedBatch {
                             record.preparedTransactionOffset(),
                             isIntact ? MessageExt.CRC_OF_BODY : MessageExt.crcOf(body) ^ 1,
                             body,
-                            batch.properties(inherited),
+                            batch.properties(inherited, record.properties().queueOrNull()),
                             BatchEncoder.FIXED_BYTES + body.length + batch.propertiesLength()));
         }
         if (messages.size() < count || batch.next()) {

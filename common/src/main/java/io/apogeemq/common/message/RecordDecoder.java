@@ -1,6 +1,7 @@
 package io.apogeemq.common.message;
 
 import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.topic.MessageQueue;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.net.InetAddress;
@@ -41,6 +42,7 @@ public final class RecordDecoder {
     private static final byte[] NO_BYTES = {};
 
     private final ByteBuffer in;
+    private final MessageQueue queue; // null: unknown
 
     /** The body of the last record that was read apart. One array serves all, and stays in the cache. */
     private ByteBuffer batch = ByteBuffer.wrap(NO_BYTES);
@@ -57,18 +59,14 @@ public final class RecordDecoder {
     private final HostField bornHost = new HostField("born host");
     private final HostField storeHost = new HostField("store host");
 
-    private RecordDecoder(ByteBuffer in) {
+    private RecordDecoder(ByteBuffer in, MessageQueue queue) {
+        this.queue = queue;
         this.in = in;
     }
 
     /** Decodes all records from the buffer's position to its limit. */
     public static List<MessageExt> decodeAll(ByteBuffer in) {
-        List<MessageExt> messages = new ArrayList<>();
-        RecordDecoder decoder = new RecordDecoder(in);
-        while (in.hasRemaining()) {
-            messages.add(decoder.next(false));
-        }
-        return messages;
+        return new RecordDecoder(in, null).all(false);
     }
 
     /**
@@ -76,15 +74,28 @@ public final class RecordDecoder {
      * That saves a copy of it.
      */
     public static List<MessageExt> decodeAndUnpack(ByteBuffer in) {
+        return new RecordDecoder(in, null).all(true);
+    }
+
+    /**
+     * Decodes the answer to a pull, so that each message knows its {@link MessageExt#queue}.
+     *
+     * @param unpacks as {@link #decodeAndUnpack}
+     */
+    public static List<MessageExt> decodePulled(
+            ByteBuffer in, MessageQueue queue, boolean unpacks) {
+        return new RecordDecoder(in, queue).all(unpacks);
+    }
+
+    private List<MessageExt> all(boolean unpacks) {
         List<MessageExt> messages = new ArrayList<>();
-        RecordDecoder decoder = new RecordDecoder(in);
         while (in.hasRemaining()) {
             int start = in.position();
-            MessageExt record = decoder.next(true);
-            if (!isPlainBatch(record.sysFlag())) {
+            MessageExt record = next(unpacks);
+            if (!unpacks || !isPlainBatch(record.sysFlag())) {
                 messages.add(record);
-            } else if (!decoder.unpackInto(messages, record)) {
-                messages.add(decode(in.position(start)));
+            } else if (!unpackInto(messages, record)) {
+                messages.add(new RecordDecoder(in.position(start), queue).next(false));
             }
         }
         return messages;
@@ -109,7 +120,7 @@ public final class RecordDecoder {
 
     /** Decodes one record and advances the buffer; on error the position is unchanged. */
     public static MessageExt decode(ByteBuffer in) {
-        return new RecordDecoder(in).next(false);
+        return new RecordDecoder(in, null).next(false);
     }
 
     /** @param batchApart the body of a plain batch goes to {@link #batch}, and the record has none */
@@ -197,7 +208,8 @@ public final class RecordDecoder {
         int at = topicEnd + fitting(Short.BYTES, end - topicEnd, "properties length");
         int length = fitting((short) SHORT.get(bytes, topicEnd), end - at, "properties");
         return MessageProperties.parseLater(
-                Arrays.copyOfRange(bytes, at, at + RecordLayout.ownProperties(bytes, at, length)));
+                Arrays.copyOfRange(bytes, at, at + RecordLayout.ownProperties(bytes, at, length)),
+                queue);
     }
 
     private InetSocketAddress host(HostField field, int position, int hostBytes) {

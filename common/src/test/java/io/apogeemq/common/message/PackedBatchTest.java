@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.topic.MessageQueue;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -94,6 +95,11 @@ class PackedBatchTest {
         }
 
         assertEquals(expected, RecordDecoder.decodeAndUnpack(response.flip()));
+
+        var queue = new MessageQueue("orders", "broker-a", 3);
+        List<MessageExt> pulled = RecordDecoder.decodePulled(response.flip(), queue, true);
+        assertEquals(expected, pulled);
+        pulled.forEach(message -> assertEquals(Optional.of(queue), message.queue()));
     }
 
     @Test

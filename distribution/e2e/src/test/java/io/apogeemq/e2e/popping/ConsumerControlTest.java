@@ -12,6 +12,7 @@ import io.apogeemq.client.consumer.ConsumerState;
 import io.apogeemq.client.consumer.FilterExpression;
 import io.apogeemq.client.consumer.GroupConsumer;
 import io.apogeemq.client.consumer.LeasedMessage;
+import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.consumer.PullConsumer;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
@@ -41,6 +42,7 @@ import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -238,6 +240,42 @@ class ConsumerControlTest {
         assertThrows(
                 ClientConfigException.class,
                 builder(Mode.POP).onRevoked((it, queues) -> {})::build);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ORDERLY", "ORDERLY_POP"})
+    void aLongWaitForARetryEndsWithTheSubscription(Mode mode) throws InterruptedException {
+        firstResult = ConsumeResult.retryAfter(Duration.ofSeconds(Long.MAX_VALUE));
+        try (GroupConsumer consumer = ready(mode)) {
+            String id = send(mode, topic, "paid").messageId();
+            assertEquals(id, next(consumer, Deadline.LONG).msgId());
+
+            consumer.subscribe(topic, FilterExpression.tags("paid"));
+
+            assertEquals(id, next(consumer, Deadline.LONG).msgId());
+        }
+    }
+
+    @Test
+    void aQueueIsRevokedAfterItsListenerHasEnded() throws InterruptedException {
+        List<String> events = new CopyOnWriteArrayList<>();
+        var revoked = new CountDownLatch(1);
+        var built = new CompletableFuture<GroupConsumer>();
+        MessageListener leaving =
+                message -> {
+                    built.join().unsubscribe(topic);
+                    events.add(revoked.await(1, TimeUnit.SECONDS) ? "too late" : "consumed");
+                    return ConsumeResult.SUCCESS;
+                };
+        var builder = (PushConsumer.Builder) builder(Mode.PUSH);
+        try (GroupConsumer consumer =
+                builder.listener(leaving).onRevoked((it, queues) -> revoked.countDown()).build()) {
+            built.complete(consumer);
+            send(Mode.PUSH, topic, "paid");
+
+            assertTrue(revoked.await(90, TimeUnit.SECONDS));
+            assertEquals(List.of("consumed"), events);
+        }
     }
 
     @Test
