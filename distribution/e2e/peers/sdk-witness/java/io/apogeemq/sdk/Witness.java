@@ -46,6 +46,7 @@ public final class Witness {
                     entry("refused", SendScenarios::refused),
                     entry("guide", GuideExample::play),
                     entry("failover", FailoverScenario::run),
+                    entry("instance", InstanceScenario::run),
                     entry("load-send", load::send),
                     entry("load-receive", load::receive));
 

@@ -40,7 +40,7 @@ class DifferentialIT {
             List.of(
                     SendPlay::new,
                     PullPlay::new,
-                    GroupPlay::new,
+                    GroupPlay::new, MembersPlay::new,
                     PlainPopPlay::new,
                     OrderlyPopPlay::new,
                     PriorityPlay::new,

@@ -100,7 +100,12 @@ final class SdkProcess implements AutoCloseable {
                     .orElse(0L);
         }
 
-        void stop() {
+        List<String> notes() {
+String start = "@note " + id + " ";
+return process.out().stream().filter(it -> it.startsWith(start)).map(it -> it.substring(start.length())).toList();
+}
+
+void stop() {
             process.writeLine(id + " stop");
         }
 
