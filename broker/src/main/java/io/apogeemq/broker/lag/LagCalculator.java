@@ -301,7 +301,7 @@ final class LagCalculator {
                             hasTimes ? sum.oldestAgeMillis() : UNKNOWN,
                             hasTimes ? catchUp : UNKNOWN,
                             hasTimes && (sum.behind() == 0 || !reader.isSummed())
-                                    ? retention(name, queues, sum)
+                                    ? retention(group, name, queues, sum)
                                     : UNKNOWN),
                     queues,
                     isPaused,
@@ -324,7 +324,7 @@ final class LagCalculator {
             return retries.get().count(topic);
         }
 
-        private OptionalLong retention(String topic, List<QueueLag> queues, Lag sum) {
+        private OptionalLong retention(String group, String topic, List<QueueLag> queues, Lag sum) {
             if (sum.behind() == 0) {
                 return OptionalLong.of(Lag.NEVER);
             }
@@ -338,11 +338,12 @@ final class LagCalculator {
                                     Comparator.comparingLong(
                                             it -> it.lag().oldestAgeMillis().orElseThrow()))
                             .orElseThrow();
-            return OptionalLong.of(retention(topic, oldest, forecast.get()));
+            return OptionalLong.of(retention(group, topic, oldest, forecast.get()));
         }
 
-        private long retention(String topic, QueueLag queue, RetentionForecast now) {
-            long offset = queue.progress().consumerOffset();
+        private long retention(String group, String topic, QueueLag queue, RetentionForecast now) {
+            long aside = progress.aside(group, topic, queue.queueId()).first();
+            long offset = Math.min(aside, queue.progress().consumerOffset());
             long shown = store.storeTimestamp(topic, queue.queueId(), offset); // just deleted: -1
             long at = store.physicalOffset(topic, queue.queueId(), offset);
             long stored = store.timeline().orderedTime(at, shown);

@@ -36,7 +36,11 @@ public final class Returns {
     /** A copy without the properties of an earlier delay, and with the first topic and id. */
     public static Copy copy(SourceRecord message, String origin, String topic, int queueId) {
         return Copy.of(message, topic, queueId)
-                .without(PropertyKeys.DELAY, PropertyKeys.REAL_TOPIC, PropertyKeys.REAL_QUEUE_ID)
+                .without(
+                        PropertyKeys.DELAY,
+                        PropertyKeys.REAL_TOPIC,
+                        PropertyKeys.REAL_QUEUE_ID,
+                        PropertyKeys.DLQ_MEMBERS_DIFFER)
                 .with(PropertyKeys.RETRY_TOPIC, origin)
                 .with(PropertyKeys.ORIGIN_MESSAGE_ID, originId(message))
                 .withReconsumeTimes(message.reconsumeTimes() + 1);

@@ -10,6 +10,7 @@ import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -37,12 +38,14 @@ final class AsideCopies {
     private final MessageCopier copier;
     private final SubscriptionFeature.PopRetryTopic popRetries;
     private final LogThrottle warnings;
+    private final LogThrottle skips;
 
     AsideCopies(Core core, MessageCopier copier, SubscriptionFeature.PopRetryTopic popRetries) {
         this.core = core;
         this.topics = core.topics().configs();
         this.copier = copier;
         this.popRetries = popRetries;
+        this.skips = new LogThrottle(Duration.ofMinutes(1), core.host().clock());
         this.warnings = new LogThrottle(Duration.ofMinutes(1), core.host().clock());
     }
 
@@ -77,7 +80,9 @@ final class AsideCopies {
     boolean giveUp(Pile pile, SourceRecord message) {
         String letters = GroupName.deadLetterTopic(pile.group());
         String origin = core.topics().light().parentOf(pile.originOf(message));
-        if (!exists(letters) || !append(Returns.deadLetter(message, origin, letters))) {
+        Copy letter = Returns.deadLetter(message, origin, letters);
+        Copy explained = letter.with(PropertyKeys.DLQ_MEMBERS_DIFFER, "true");
+        if (!exists(letters) || !append(explained.fits() ? explained : letter)) {
             return false;
         }
         core.stats().counters().gaveUp(pile.group(), origin);
@@ -91,6 +96,18 @@ final class AsideCopies {
                     suppressed);
         }
         return true;
+    }
+
+    /** Reports a message that the group no longer subscribes to. */
+    void skip(Pile pile) {
+        long suppressed = skips.pass();
+        if (suppressed != LogThrottle.SUPPRESSED) {
+            log.info(
+                    "skipping a message that only former members subscribed to group={} topic={} suppressed={}",
+                    pile.group(),
+                    pile.topic(),
+                    suppressed);
+        }
     }
 
     /** Creates it if the broker has room. */

@@ -222,8 +222,11 @@ final class Settler {
                 if (!isLastChance) {
                     return Outcome.UNWANTED;
                 }
-                boolean isUnsubscribed = !readers.isEmpty() && !pile.isOfRetries();
-                return isUnsubscribed ? Outcome.ENDED : stored(copies.giveUp(pile, message));
+                if (readers.isEmpty() || pile.isOfRetries()) {
+                    return stored(copies.giveUp(pile, message));
+                }
+                copies.skip(pile);
+                return Outcome.ENDED;
             }
             Optional<Stretch> owner =
                     stretches.stream().filter(it -> it.interest().wants(origin, message)).findAny();

@@ -8,19 +8,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.subscription.Member.Way;
+import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.growth.Work;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
+import io.apogeemq.store.RefusingFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A message that a connected member subscribes to is never dropped because another member does not want it. */
 class DifferentMembersTest {
@@ -39,16 +46,18 @@ class DifferentMembersTest {
     private static final String BOTH = "paid || refunded";
 
     private final List<Member> members = new ArrayList<>();
+    private final RefusingFiles disk = new RefusingFiles();
     private BrokerFixture broker;
 
     @BeforeEach
     void start(@TempDir Path directory) {
-        broker = new BrokerFixture(directory);
+        broker = new BrokerFixture(disk, directory);
         Stream.of(TOPIC, "mails", RETRIES).forEach(it -> broker.createTopic(it, 1, 6));
     }
 
     @AfterEach
     void stop() {
+        disk.heal();
         members.forEach(Member::close);
         broker.close();
     }
@@ -278,6 +287,76 @@ class DifferentMembersTest {
         broker.call(RequestCode.DELETE_TOPIC_IN_BROKER, Member.fields(Map.of("topic", TOPIC)));
 
         assertFalse(unfinishedWork().contains("wait until the members"));
+    }
+
+    @Test
+    void onAFullDiskTheQueueWaitsAtAMessageThatCannotBeSetAside() {
+        Member old = join(Way.PUSH, "paid");
+        join(Way.PUSH, BOTH);
+        send("paid-1", "refunded-2", "paid-3");
+        disk.fillDisk();
+        for (int bytes : new int[] {400_000, 4000, 1}) {
+            awaitThat(
+                    () ->
+                            IntStream.range(0, 100)
+                                    .anyMatch(
+                                            any ->
+                                                    broker.send("mails", 0, "", new byte[bytes])
+                                                                    .code()
+                                                            != ResponseCode.SUCCESS));
+        }
+
+        assertEquals(List.of("paid-1"), old.consume());
+        assertEquals(2, lag());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "+queue.type=BatchCQ"})
+    void membersThatPopABacklogSideBySideGetEachMessageOnce(String attributes) {
+        broker.createTopic("backlog", 1, 6, attributes);
+        Member old = connect(Way.POP, "backlog", "paid").join();
+        Member next = connect(Way.POP, "backlog", BOTH).join();
+        List<String> bodies =
+                IntStream.range(0, 600)
+                        .mapToObj(i -> (i % 2 == 0 ? "paid-" : "refunded-") + i)
+                        .toList();
+        sendBatch("backlog", bodies);
+
+        var ofOld = CompletableFuture.supplyAsync(old::consume);
+        List<String> got = new ArrayList<>(next.consume());
+        got.addAll(ofOld.join());
+        old.leave();
+        awaitThat(() -> lag("backlog") == 0);
+        awaitThat(() -> !got.addAll(next.consume()) && got.size() >= bodies.size());
+
+        assertEquals(bodies.stream().sorted().toList(), got.stream().sorted().toList());
+    }
+
+    private void sendBatch(String topic, List<String> bodies) {
+        var batch = new BatchEncoder(1024);
+        for (String body : bodies) {
+            batch.begin(0, body.getBytes(StandardCharsets.UTF_8));
+            batch.property("TAGS", body.substring(0, body.indexOf('-')));
+            batch.end();
+        }
+        var header =
+                new SendMessageRequestHeader(
+                        "PG",
+                        topic,
+                        "TBW102",
+                        4,
+                        0,
+                        0,
+                        1,
+                        0,
+                        0,
+                        false,
+                        SendMessageRequestHeader.NO_LIMIT,
+                        true,
+                        "brk-a");
+        BrokerFixture.get(
+                broker.sendAsync(header, "", Arrays.copyOf(batch.buffer(), batch.length())));
+        broker.awaitVisible(topic, 0, bodies.size());
     }
 
     private String unfinishedWork() {

@@ -57,6 +57,9 @@ public final class PropertyKeys {
     public static final String DLQ_ORIGIN_TOPIC = "DLQ_ORIGIN_TOPIC";
     public static final String DLQ_ORIGIN_MESSAGE_ID = "DLQ_ORIGIN_MESSAGE_ID";
 
+    /** Marks a dead letter that waited in vain for a member that subscribes to it; ApogeeMQ only. */
+    public static final String DLQ_MEMBERS_DIFFER = "DLQ_MEMBERS_DIFFER";
+
     /** Dead-letter topic that an administrator sent the message from; ApogeeMQ only. */
     public static final String REDRIVEN_FROM = "REDRIVEN_FROM";
 
@@ -180,6 +183,7 @@ public final class PropertyKeys {
             row(CONSUME_START_TIME, STRIPPED, NOT_REDRIVEN);
             row(DLQ_ORIGIN_TOPIC, BATCHED, NOT_REDRIVEN);
             row(DLQ_ORIGIN_MESSAGE_ID, BATCHED, NOT_REDRIVEN);
+            row(DLQ_MEMBERS_DIFFER, BATCHED, NOT_REDRIVEN);
             row(REDRIVEN_FROM, BATCHED);
             row(REDRIVEN_MESSAGE_ID, BATCHED);
             row(REAL_TOPIC, BATCHED, NOT_REDRIVEN);

@@ -19,7 +19,10 @@ final class InstanceScenario {
     static String run(Application application) throws Exception {
         String group = application.setting("group");
         String text = application.setting("filter").replace('+', ' ');
-        var filter = new FilterExpression(text, text.contains("'") ? FilterExpressionType.SQL92 : FilterExpressionType.TAG);
+        var filter =
+                new FilterExpression(
+                        text,
+                        text.contains("'") ? FilterExpressionType.SQL92 : FilterExpressionType.TAG);
         try (SimpleConsumer consumer = application.consumer(group, filter, WAIT)) {
             while (!application.isStopped()) {
                 try {

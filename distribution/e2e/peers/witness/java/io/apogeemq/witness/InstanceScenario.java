@@ -30,7 +30,10 @@ final class InstanceScenario {
         var instance = new InstanceScenario(bench);
         for (String line = bench.nextLine(); !line.isEmpty(); line = bench.nextLine()) {
             String[] words = line.split(" ", 3);
-            MessageSelector filter = words[2].contains("'") ? MessageSelector.bySql(words[2]) : MessageSelector.byTag(words[2]);
+            MessageSelector filter =
+                    words[2].contains("'")
+                            ? MessageSelector.bySql(words[2])
+                            : MessageSelector.byTag(words[2]);
             if (words[0].endsWith("lite")) {
                 instance.poll(words[0], words[1], filter);
             } else {
@@ -48,18 +51,24 @@ final class InstanceScenario {
     private void listen(String group, String topic, MessageSelector filter) throws Exception {
         DefaultMQPushConsumer consumer = bench.member(group);
         if (group.endsWith("pop")) { // release 4 lacks these methods
-            consumer.getClass().getMethod("setClientRebalance", boolean.class).invoke(consumer, false);
-            consumer.getClass().getMethod("setPopInvisibleTime", long.class).invoke(consumer, INVISIBLE_MILLIS);
+            consumer.getClass()
+                    .getMethod("setClientRebalance", boolean.class)
+                    .invoke(consumer, false);
+            consumer.getClass()
+                    .getMethod("setPopInvisibleTime", long.class)
+                    .invoke(consumer, INVISIBLE_MILLIS);
         }
         consumer.subscribe(topic, filter);
-        MessageListenerConcurrently listener = (messages, context) -> {
-            if (body(messages.get(0)).endsWith("!") && messages.get(0).getReconsumeTimes() == 0) {
-                context.setDelayLevelWhenNextConsume(1);
-                return ConsumeConcurrentlyStatus.RECONSUME_LATER;
-            }
-            note(group, messages);
-            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
-        };
+        MessageListenerConcurrently listener =
+                (messages, context) -> {
+                    if (body(messages.get(0)).endsWith("!")
+                            && messages.get(0).getReconsumeTimes() == 0) {
+                        context.setDelayLevelWhenNextConsume(1);
+                        return ConsumeConcurrentlyStatus.RECONSUME_LATER;
+                    }
+                    note(group, messages);
+                    return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+                };
         consumer.registerMessageListener(listener);
         consumer.start();
     }
@@ -69,11 +78,13 @@ final class InstanceScenario {
         consumer.setInstanceName(bench.ownInstance());
         consumer.subscribe(topic, filter);
         consumer.start();
-        var poller = new Thread(() -> {
-            while (!isStopped) {
-                note(group, consumer.poll(100));
-            }
-        });
+        var poller =
+                new Thread(
+                        () -> {
+                            while (!isStopped) {
+                                note(group, consumer.poll(100));
+                            }
+                        });
         pollers.add(poller);
         poller.start();
     }

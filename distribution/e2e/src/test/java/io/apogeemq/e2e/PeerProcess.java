@@ -117,11 +117,14 @@ public final class PeerProcess implements AutoCloseable {
     }
 
     public List<String> notes(String scenario) {
-String start = "@note " + scenario + " ";
-return process.out().stream().filter(it -> it.startsWith(start)).map(it -> it.substring(start.length())).toList();
-}
+        String start = "@note " + scenario + " ";
+        return process.out().stream()
+                .filter(it -> it.startsWith(start))
+                .map(it -> it.substring(start.length()))
+                .toList();
+    }
 
-/** Waits for a note of the scenario that runs that ends with this word. */
+    /** Waits for a note of the scenario that runs that ends with this word. */
     public void awaitNote(String scenario, String lastWord) {
         process.awaitLine(
                 linesBefore,

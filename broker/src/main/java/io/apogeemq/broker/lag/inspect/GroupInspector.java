@@ -137,7 +137,7 @@ final class GroupInspector {
 
     private List<Stall> stalls(ConsumerGroup group, String topic, StallWatch.Sample sample) {
         List<Stall> found = sample.stalls().getOrDefault(topic, List.of());
-        SubscriptionData subscription = group.subscriptionOrNull(topic);
+        SubscriptionData subscription = group.widestOrNull(topic);
         if (subscription == null || found.isEmpty()) {
             return found;
         }
@@ -151,7 +151,7 @@ final class GroupInspector {
     }
 
     private FilterTrial trial(ConsumerGroup group, TopicConfig topic) {
-        SubscriptionData subscription = group.subscriptionOrNull(topic.topicName());
+        SubscriptionData subscription = group.widestOrNull(topic.topicName());
         if (subscription == null) {
             return FilterTrial.NONE;
         }

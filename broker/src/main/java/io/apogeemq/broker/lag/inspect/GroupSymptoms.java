@@ -118,7 +118,10 @@ final class GroupSymptoms {
         var camps = new SubscriptionCamps();
         members.forEach(
                 it -> camps.add(it.clientId(), it.subscriptions().values(), it.isBroadcasting()));
-        boolean pulls = !group.isBroadcasting() && group.consumeType() != ConsumeType.CONSUME_POP;
+        boolean pulls =
+                !group.isBroadcasting()
+                        && !group.isSplitByTopic()
+                        && group.consumeType() != ConsumeType.CONSUME_POP;
         return camps.disagree(
                 topic ->
                         pulls

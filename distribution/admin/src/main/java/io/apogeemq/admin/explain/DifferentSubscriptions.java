@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.SortedSet;
 
 /**
- * Members that disagree. The queues of a topic are shared out among all members, whether they
- * subscribe or not, and the broker applies one filter to all.
+ * Members that disagree. Unless their topics are disjoint, the queues of a topic are shared out among all
+ * members, whether they subscribe or not.
  */
 final class DifferentSubscriptions implements Check {
     @Override
@@ -28,10 +28,7 @@ final class DifferentSubscriptions implements Check {
             if (!members.without(topic).isEmpty()
                     && !group.isBroadcasting()
                     && !group.pops(topic)) {
-                findings.add(
-                        finding(group.about().inTopic(topic))
-                                .variant("topics")
-                                .names("members", members.without(topic)));
+                findings.add(topics(group, topic, members));
             }
         }
         if (members.hasBothModels()) {
@@ -59,6 +56,21 @@ final class DifferentSubscriptions implements Check {
             }
         }
         return members;
+    }
+
+    private static Finding.Builder topics(
+            GroupFacts group, String topic, SubscriptionCamps members) {
+        About about = group.about().inTopic(topic);
+        boolean isServed =
+                members.isSplitByTopic()
+                        && group.brokers().stream()
+                                .noneMatch(it -> it.inspection().isUnsupported());
+        Finding.Builder found =
+                isServed
+                        ? Finding.of(Kind.DIFFERENT_SUBSCRIPTIONS, Severity.WARNING, about)
+                                .variant("split")
+                        : finding(about).variant("topics");
+        return found.names("members", members.without(topic));
     }
 
     private static Finding.Builder filters(

@@ -58,7 +58,7 @@ class TroubledGroupsTest {
                                 }));
         cluster.createTopic("refunds", 2);
         join(member("split", "orders"));
-        join(member("split", "refunds"));
+        join(member("split", "refunds").subscribe("orders"));
         cluster.createTopic("hidden", 2);
         join(member("blind", "hidden"));
         String broker = cluster.admin().cluster().masters().get(0).address();

@@ -40,7 +40,8 @@ class DifferentialIT {
             List.of(
                     SendPlay::new,
                     PullPlay::new,
-                    GroupPlay::new, MembersPlay::new,
+                    GroupPlay::new,
+                    MembersPlay::new,
                     PlainPopPlay::new,
                     OrderlyPopPlay::new,
                     PriorityPlay::new,

@@ -118,9 +118,21 @@ record Known(String row, String step, String apache, String ours) {
                             "0|20",
                             "23"),
                     new Known("A pull with a very low `maxMsgBytes`", "pull of 1 byte", "3", "1"),
-new Known("Members of a push or POP group have different filters", "pull of a member with an older filter", "paid refunded paid", "paid( paid)?"),
-new Known("The same in a group that keeps an order or reads no retry topic", "pull past what another member wants", "paid paid", "paid"),
-new Known("The list of members (38), if they have a topic each", "members with a topic each", "2", "1"),
+                    new Known(
+                            "Members of a push or POP group have different filters",
+                            "pull of a member with an older filter",
+                            "paid refunded paid",
+                            "paid( paid)?"),
+                    new Known(
+                            "The same in a group that keeps an order or reads no retry topic",
+                            "pull past what another member wants",
+                            "paid paid",
+                            "paid"),
+                    new Known(
+                            "The list of members (38), if they have a topic each",
+                            "members with a topic each",
+                            "2",
+                            "1"),
                     new Known(
                             "A pull of a paused group (353)", "pull of a paused group", "0", "16"),
                     new Known(

@@ -20,17 +20,24 @@ final class MembersPlay extends Play {
     @Override
     void play() throws IOException {
         dialect = Dialect.JAVA_5;
-        List.of("paid", "refunded", "paid").forEach(tag -> new Send(topic, 0, tag).with("TAGS", tag).store());
+        List.of("paid", "refunded", "paid")
+                .forEach(tag -> new Send(topic, 0, tag).with("TAGS", tag).store());
         try (Wire other = new Wire(stage.broker())) {
             String pushing = pair("pushing", other, topic, true);
-            seen.see("pull of a member with an older filter", bodies(pull(pushing, topic, 0, 0, "sysFlag", 0)));
+            seen.see(
+                    "pull of a member with an older filter",
+                    bodies(pull(pushing, topic, 0, 0, "sysFlag", 0)));
 
             String pulling = pair("pulling", other, topic, false);
-            seen.see("pull past what another member wants", bodies(pull(pulling, topic, 0, 0, "subscription", "paid")));
+            seen.see(
+                    "pull past what another member wants",
+                    bodies(pull(pulling, topic, 0, 0, "subscription", "paid")));
 
             String split = pair("split", other, topic("other", 1), true);
             Answer members = call(RequestCode.GET_CONSUMER_LIST_BY_GROUP, "consumerGroup", split);
-            seen.see("members with a topic each", members.json().arrayOrEmpty("consumerIdList").toStrings().size());
+            seen.see(
+                    "members with a topic each",
+                    members.json().arrayOrEmpty("consumerIdList").toStrings().size());
         }
     }
 
@@ -53,7 +60,12 @@ final class MembersPlay extends Play {
                 {'clientID':'%s','consumerDataSet':[{'groupName':'%s','consumeType':'CONSUME_PASSIVELY',
                 'messageModel':'CLUSTERING','consumeFromWhere':'CONSUME_FROM_FIRST_OFFSET','subscriptionDataSet':[%s]}]}"""
                         .formatted(id, group, subscriptions);
-        require(member.call(dialect, RequestCode.HEART_BEAT, Map.of(), json.replace('\'', '"').getBytes(UTF_8)));
+        require(
+                member.call(
+                        dialect,
+                        RequestCode.HEART_BEAT,
+                        Map.of(),
+                        json.replace('\'', '"').getBytes(UTF_8)));
     }
 
     private static String bodies(Answer pulled) {

@@ -15,7 +15,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-
 import java.util.stream.Stream;
 
 /** One instance of an application, with a member in a group for each client and way to consume. */
@@ -24,7 +23,16 @@ final class Instance implements AutoCloseable {
     static final String TOPIC = "orders";
     static final String SCENARIO = "instance";
     static final List<String> GROUPS =
-            Stream.of("v5-push", "v5-pop", "v5-lite", "v4-push", "v4-lite", "sdk", "our-push", "our-pop", "our-orderly")
+            Stream.of(
+                            "v5-push",
+                            "v5-pop",
+                            "v5-lite",
+                            "v4-push",
+                            "v4-lite",
+                            "sdk",
+                            "our-push",
+                            "our-pop",
+                            "our-orderly")
                     .filter(it -> Nightly.IS_ON || !it.startsWith("v4"))
                     .toList();
 
@@ -33,7 +41,9 @@ final class Instance implements AutoCloseable {
 
         String filter() {
             List<String> sorted = tags.stream().sorted().toList();
-return isSql ? "TAGS IN ('" + String.join("', '", sorted) + "')" : String.join(" || ", sorted);
+            return isSql
+                    ? "TAGS IN ('" + String.join("', '", sorted) + "')"
+                    : String.join(" || ", sorted);
         }
     }
 
@@ -48,7 +58,13 @@ return isSql ? "TAGS IN ('" + String.join("', '", sorted) + "')" : String.join("
     Instance(Release release, Path folder, String nameServers, int gatewayPort) {
         this.release = release;
         sdk = new SdkProcess(SdkProcess.NEWEST, folder);
-        receiving = sdk.begin(SCENARIO, "endpoints=127.0.0.1:" + gatewayPort, "topic=" + TOPIC, "group=sdk", "filter=" + release.filter().replace(' ', '+'));
+        receiving =
+                sdk.begin(
+                        SCENARIO,
+                        "endpoints=127.0.0.1:" + gatewayPort,
+                        "topic=" + TOPIC,
+                        "group=sdk",
+                        "filter=" + release.filter().replace(' ', '+'));
         startApaches(Peer.ROCKETMQ_5, "v5", folder, nameServers);
         if (Nightly.IS_ON) {
             startApaches(Peer.ROCKETMQ_4, "v4", folder, nameServers);
@@ -67,19 +83,33 @@ return isSql ? "TAGS IN ('" + String.join("', '", sorted) + "')" : String.join("
     }
 
     static PeerProcess witness(Peer peer, Path folder, String nameServers) {
-        PeerProcess witness = PeerProcess.start(peer, folder, nameServers, List.of("-Drocketmq.client.rebalance.waitInterval=1000"));
+        PeerProcess witness =
+                PeerProcess.start(
+                        peer,
+                        folder,
+                        nameServers,
+                        List.of("-Drocketmq.client.rebalance.waitInterval=1000"));
         witness.begin(SCENARIO);
         return witness;
     }
 
     private PushConsumer startOurs(String group, String nameServers) {
-        MessageListener listener = message -> {
-            receivedByOurs.add(group + " " + new String(message.body(), StandardCharsets.UTF_8));
-            return ConsumeResult.SUCCESS;
-        };
+        MessageListener listener =
+                message -> {
+                    receivedByOurs.add(
+                            group + " " + new String(message.body(), StandardCharsets.UTF_8));
+                    return ConsumeResult.SUCCESS;
+                };
         String filter = release.filter();
-        var builder = PushConsumer.builder().nameServers(nameServers).group(group)
-                .subscribe(TOPIC, release.isSql ? FilterExpression.sql(filter) : FilterExpression.tags(filter));
+        var builder =
+                PushConsumer.builder()
+                        .nameServers(nameServers)
+                        .group(group)
+                        .subscribe(
+                                TOPIC,
+                                release.isSql
+                                        ? FilterExpression.sql(filter)
+                                        : FilterExpression.tags(filter));
         return switch (group) {
             case "our-orderly" -> builder.orderly(listener).build();
             case "our-pop" -> builder.pop(Duration.ofSeconds(5)).listener(listener).build();

@@ -2,12 +2,11 @@ package io.apogeemq.e2e.sdk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.admin.Inspections;
-import io.apogeemq.remoting.server.TestPorts;
+import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.producer.Producer;
-import io.apogeemq.common.message.Message;
 import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
@@ -19,6 +18,7 @@ import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.e2e.dedup.ElectedPair;
 import io.apogeemq.e2e.sdk.Instance.Release;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
+import io.apogeemq.remoting.server.TestPorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,8 +40,10 @@ import org.junit.jupiter.api.TestInfo;
 class RollingDeploymentIT {
 
     private static final Path FOLDER = Install.folderFor(RollingDeploymentIT.class);
-    private static final long SEED = Long.getLong("deployment.seed", Nightly.IS_ON ? System.nanoTime() : 1);
-    private static final int ROUNDS = Integer.getInteger("deployment.rounds", Nightly.IS_ON ? 6 : 1);
+    private static final long SEED =
+            Long.getLong("deployment.seed", Nightly.IS_ON ? System.nanoTime() : 1);
+    private static final int ROUNDS =
+            Integer.getInteger("deployment.rounds", Nightly.IS_ON ? 6 : 1);
     private static final List<String> TAGS = List.of("paid", "refunded", "sent", "lost");
 
     private final Random random = new Random(SEED);
@@ -59,7 +61,11 @@ class RollingDeploymentIT {
         int first = TestPorts.next();
         int second = TestPorts.next();
         folder = FOLDER.resolve(test.getTestMethod().orElseThrow().getName());
-        pair = new ElectedPair(folder, Map.of("grpcServerPort", "" + first), Map.of("grpcServerPort", "" + second));
+        pair =
+                new ElectedPair(
+                        folder,
+                        Map.of("grpcServerPort", "" + first),
+                        Map.of("grpcServerPort", "" + second));
         master = pair.awaitWhole();
         gatewayPort = master.equals(pair.first()) ? second : first;
         Instance.GROUPS.forEach(group -> createTopic(GroupName.retryTopic(group), 1));
@@ -77,7 +83,11 @@ class RollingDeploymentIT {
     @Test
     void everyGroupGetsAllThatItsNewReleaseWantsAndNoListenerAnythingElse() {
         System.out.println("-Ddeployment.seed=" + SEED);
-        pair.admin().groups().setConsumeMode(master.address(), new RequestMode(Instance.TOPIC, "v5-pop", RequestMode.Mode.POP, 0));
+        pair.admin()
+                .groups()
+                .setConsumeMode(
+                        master.address(),
+                        new RequestMode(Instance.TOPIC, "v5-pop", RequestMode.Mode.POP, 0));
         int roundOfFailover = random.nextInt(ROUNDS);
         Instance old = start(new Release(Set.of(TAGS.get(0)), random.nextBoolean()));
 
@@ -101,7 +111,12 @@ class RollingDeploymentIT {
         }
 
         for (Instance it : instances) {
-            assertEquals(List.of(), it.received().stream().filter(note -> !it.release.tags().contains(tagOf(note))).toList(), "not of " + it.release);
+            assertEquals(
+                    List.of(),
+                    it.received().stream()
+                            .filter(note -> !it.release.tags().contains(tagOf(note)))
+                            .toList(),
+                    "not of " + it.release);
         }
         assertEquals(List.of(), master.logged("ERROR"));
     }
@@ -110,19 +125,36 @@ class RollingDeploymentIT {
     @Nightly
     void apachesListenersWithATopicEachGetAllTheirOwnMessagesAndRetries() {
         createTopic("mails", 4);
-        try (PeerProcess orders = Instance.witness(Peer.ROCKETMQ_5, folder.resolve("v5"), pair.nameServers());
-                PeerProcess mails = Instance.witness(Peer.ROCKETMQ_4, folder.resolve("v4"), pair.nameServers())) {
+        try (PeerProcess orders =
+                        Instance.witness(
+                                Peer.ROCKETMQ_5, folder.resolve("v5"), pair.nameServers());
+                PeerProcess mails =
+                        Instance.witness(
+                                Peer.ROCKETMQ_4, folder.resolve("v4"), pair.nameServers())) {
             Map<String, PeerProcess> listeners = Map.of(Instance.TOPIC, orders, "mails", mails);
             listeners.forEach((topic, it) -> it.say("v5-push " + topic + " *"));
             awaitMembers("v5-push", 2);
 
-            listeners.keySet().forEach(topic -> failingOnce(topic).forEach(body -> producer.send(Message.builder(topic).body(body).build())));
+            listeners
+                    .keySet()
+                    .forEach(
+                            topic ->
+                                    failingOnce(topic)
+                                            .forEach(
+                                                    body ->
+                                                            producer.send(
+                                                                    Message.builder(topic)
+                                                                            .body(body)
+                                                                            .build())));
 
-            listeners.forEach((topic, it) -> {
-                List<String> own = failingOnce(topic).stream().map(body -> "v5-push " + body).toList();
-                Deadline.await(() -> it.notes(Instance.SCENARIO).containsAll(own), it::toString);
-                assertEquals(Set.copyOf(own), Set.copyOf(it.notes(Instance.SCENARIO)));
-            });
+            listeners.forEach(
+                    (topic, it) -> {
+                        List<String> own =
+                                failingOnce(topic).stream().map(body -> "v5-push " + body).toList();
+                        Deadline.await(
+                                () -> it.notes(Instance.SCENARIO).containsAll(own), it::toString);
+                        assertEquals(Set.copyOf(own), Set.copyOf(it.notes(Instance.SCENARIO)));
+                    });
         }
     }
 
@@ -133,8 +165,11 @@ class RollingDeploymentIT {
     /** @param onlyAdds if tags are dropped, queues that take no copies wait 40 s for a killed instance */
     private Release releaseAfter(Release old, boolean onlyAdds) {
         while (true) {
-            Set<String> tags = Set.copyOf(TAGS.stream().filter(any -> random.nextBoolean()).toList());
-            if (!tags.equals(old.tags()) && !Collections.disjoint(tags, old.tags()) && (!onlyAdds || tags.containsAll(old.tags()))) {
+            Set<String> tags =
+                    Set.copyOf(TAGS.stream().filter(any -> random.nextBoolean()).toList());
+            if (!tags.equals(old.tags())
+                    && !Collections.disjoint(tags, old.tags())
+                    && (!onlyAdds || tags.containsAll(old.tags()))) {
                 return new Release(tags, random.nextBoolean());
             }
         }
@@ -142,7 +177,12 @@ class RollingDeploymentIT {
 
     private Instance start(Release release) {
         System.out.println("starting an instance with " + release.filter());
-        var instance = new Instance(release, folder.resolve("instance-" + instances.size()), pair.nameServers(), gatewayPort);
+        var instance =
+                new Instance(
+                        release,
+                        folder.resolve("instance-" + instances.size()),
+                        pair.nameServers(),
+                        gatewayPort);
         instances.add(instance);
         return instance;
     }
@@ -159,7 +199,9 @@ class RollingDeploymentIT {
         for (int i = 0; i < 60; i++) {
             String tag = TAGS.get(random.nextInt(TAGS.size()));
             String body = sent++ + ":" + tag;
-            Deadline.await(() -> isSent(Message.builder(Instance.TOPIC).tags(tag).body(body).build()), () -> "no send of " + body);
+            Deadline.await(
+                    () -> isSent(Message.builder(Instance.TOPIC).tags(tag).body(body).build()),
+                    () -> "no send of " + body);
             if (newest.tags().contains(tag)) {
                 Instance.GROUPS.forEach(group -> expected.add(group + " " + body));
             }
@@ -178,7 +220,12 @@ class RollingDeploymentIT {
     /** Groups that take copies get what both releases want while both are running. */
     private void awaitThatPushConsumersGoOn(Release old, Release next) {
         Deadline.await(
-                () -> missing().stream().noneMatch(it -> old.tags().contains(tagOf(it)) && !it.matches(".*(lite|orderly) .*")),
+                () ->
+                        missing().stream()
+                                .noneMatch(
+                                        it ->
+                                                old.tags().contains(tagOf(it))
+                                                        && !it.matches(".*(lite|orderly) .*")),
                 () -> "stalled between " + old + " and " + next + ": " + missing());
     }
 
@@ -195,12 +242,22 @@ class RollingDeploymentIT {
     private void awaitMembers(String group, int count) {
         var inspections = new Inspections(pair.admin().connections(), Deadline.LONG);
         Deadline.await(
-                () -> inspections.group(master.address(), group).members().stream().filter(it -> !it.subscriptions().isEmpty()).count() == count,
+                () ->
+                        inspections.group(master.address(), group).members().stream()
+                                        .filter(it -> !it.subscriptions().isEmpty())
+                                        .count()
+                                == count,
                 () -> group + " has not " + count + " members");
     }
 
     private void createTopic(String topic, int queues) {
-        pair.admin().topics().update(master.address(), TopicConfig.of(topic, queues, queues, QueuePermission.READ_WRITE));
-        Deadline.await(() -> pair.admin().topics().findRoute(topic).isPresent(), () -> "no route of " + topic);
+        pair.admin()
+                .topics()
+                .update(
+                        master.address(),
+                        TopicConfig.of(topic, queues, queues, QueuePermission.READ_WRITE));
+        Deadline.await(
+                () -> pair.admin().topics().findRoute(topic).isPresent(),
+                () -> "no route of " + topic);
     }
 }

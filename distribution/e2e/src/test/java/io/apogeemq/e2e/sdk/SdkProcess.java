@@ -101,11 +101,14 @@ final class SdkProcess implements AutoCloseable {
         }
 
         List<String> notes() {
-String start = "@note " + id + " ";
-return process.out().stream().filter(it -> it.startsWith(start)).map(it -> it.substring(start.length())).toList();
-}
+            String start = "@note " + id + " ";
+            return process.out().stream()
+                    .filter(it -> it.startsWith(start))
+                    .map(it -> it.substring(start.length()))
+                    .toList();
+        }
 
-void stop() {
+        void stop() {
             process.writeLine(id + " stop");
         }
 

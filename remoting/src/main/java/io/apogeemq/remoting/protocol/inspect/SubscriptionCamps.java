@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.protocol.inspect;
 
+import io.apogeemq.common.group.TopicSets;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import java.util.Collection;
@@ -75,7 +76,7 @@ public final class SubscriptionCamps {
         return topics;
     }
 
-    /** The subscribers of a topic. The broker applies one filter to all of them. */
+    /** The subscribers of a topic. */
     public SortedMap<String, SortedSet<String>> byExpression(String topic) {
         SortedMap<String, SortedSet<String>> all = new TreeMap<>();
         camps.forEach(
@@ -98,6 +99,10 @@ public final class SubscriptionCamps {
                     }
                 });
         return all;
+    }
+
+    public boolean isSplitByTopic() {
+        return TopicSets.areSplit(camps.keySet().stream().map(Map::keySet).toList());
     }
 
     public boolean hasBothModels() {
