@@ -147,12 +147,11 @@ public final class Losses {
                             .filter(it -> it.to() == to && it.lastCrc() == crc)
                             .toList();
             if (from < to && same.stream().noneMatch(it -> it.from() <= from)) {
+                // What was counted before may be damaged by now.
+                Optional<Loss> known = same.stream().findFirst();
                 Tally messages =
-                        to - from <= MAX_READ_BYTES
-                                ? Tally.ofTail(start.files, start.layout, from, to)
-                                : new Tally(
-                                        EntryCounts.of(queues, from, to).entries(),
-                                        dispatched.value() >= to);
+                        count(from, known.map(Loss::from).orElse(to))
+                                .plus(known.map(Loss::messages).orElse(Tally.NOTHING));
                 file.add(Cause.NOT_ON_MASTER, State.REPORTED, from, to, crc, messages);
                 same.forEach(file::remove);
                 isSettled = false;
@@ -161,6 +160,12 @@ public final class Losses {
         } finally {
             lock.unlock();
         }
+    }
+
+    private Tally count(long from, long to) throws IOException {
+        return to - from <= MAX_READ_BYTES
+                ? Tally.ofTail(start.files, start.layout, from, to)
+                : new Tally(EntryCounts.of(queues, from, to).entries(), dispatched.value() >= to);
     }
 
     /** Notes that this log becomes the master's although it may lack confirmed messages. */
