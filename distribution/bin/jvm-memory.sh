@@ -50,15 +50,43 @@ available_memory() {
     least=$(sed -n 's/^MemTotal: *\([0-9]*\) kB$/\1/p' /proc/meminfo 2>/dev/null) \
         || least=$(($(sysctl -n hw.memsize 2>/dev/null || echo $((2 << 30))) / 1024)) # macOS, or a guess
     least=$((least / 1024))
-    lower_to_cgroup /sys/fs/cgroup "$(sed -n 's/^0:://p' /proc/self/cgroup 2>/dev/null)" memory.max
-    lower_to_cgroup /sys/fs/cgroup/memory "$(sed -n 's/^[0-9]*:memory://p' /proc/self/cgroup 2>/dev/null)" memory.limit_in_bytes # v1
+    lower_to_cgroups memory memory_of_cgroup
     echo "$least"
 }
 
-# lower_to_cgroup MOUNT GROUP FILE: lowers least to the limits of a group and of all above it.
+# The same, unless the operator tells the JVM another size.
+jvm_memory() {
+    if told=$(given_value -XX:MaxRAM); then echo $(($(kibibytes "$told") >> 10)); else available_memory; fi
+}
+
+# Cores of the machine, or the CPU quota of the container if lower.
+available_cores() {
+    least=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
+    lower_to_cgroups cpu cores_of_cgroup
+    echo "$least"
+}
+
+# lower_to_cgroups CONTROLLER READER: lowers least to the limits of this process, in versions 2 and 1 of cgroups.
+lower_to_cgroups() {
+    lower_to_cgroup /sys/fs/cgroup "$(sed -n 's/^0:://p' /proc/self/cgroup 2>/dev/null)" "$2"
+    lower_to_cgroup "/sys/fs/cgroup/$1" "$(sed -En "s/^[0-9]*:(.*,)?$1(,[^:]*)?://p" /proc/self/cgroup 2>/dev/null)" "$2"
+}
+
+# lower_to_cgroup MOUNT GROUP READER: the same for one group and all above it. A reader sets limit, or fails.
 lower_to_cgroup() {
-    if read -r bytes 2>/dev/null <"$1$2/$3" && [ "$bytes" != max ] && [ $((bytes >> 20)) -lt "$least" ]; then
-        least=$((bytes >> 20))
+    if "$3" "$1$2" 2>/dev/null && [ "$limit" -lt "$least" ]; then
+        least=$limit
     fi
     case $2 in */*) lower_to_cgroup "$1" "${2%/*}" "$3" ;; esac
+}
+
+memory_of_cgroup() {
+    read -r bytes <"$1/memory.max" || read -r bytes <"$1/memory.limit_in_bytes" || return
+    [ "$bytes" != max ] && limit=$((bytes >> 20))
+}
+
+cores_of_cgroup() {
+    read -r quota period <"$1/cpu.max" \
+        || { read -r quota <"$1/cpu.cfs_quota_us" && read -r period <"$1/cpu.cfs_period_us"; } || return
+    [ "$quota" != max ] && [ "$quota" -gt 0 ] && limit=$(((quota + period - 1) / period))
 }

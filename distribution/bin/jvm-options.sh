@@ -27,6 +27,20 @@ kibibytes() {
     esac
 }
 
+# percent_of MIB PERCENT: prints a size.
+percent_of() {
+    awk -v all="$1" -v percent="$2" 'BEGIN { printf "%dm", all * percent / 100 }'
+}
+
+# given_value NAME: prints the operator's last value of an option such as -XX:MaxRAM, or fails.
+given_value() {
+    value=
+    for option in $(given_options); do
+        case $option in "$1"=*) value=${option#*=} ;; esac
+    done
+    [ -n "$value" ] && echo "$value"
+}
+
 # heap_option DEFAULT: prints -Xmx, large enough for the operator's other sizes, unless they set a maximum.
 heap_option() {
     maximum=$1
@@ -36,6 +50,8 @@ heap_option() {
             -Xms*) needed=$(kibibytes "${option#-Xms}") ;;
             -XX:InitialHeapSize=* | -XX:MinHeapSize=* | -XX:SoftMaxHeapSize=*) needed=$(kibibytes "${option#*=}") ;;
             -Xmn*) needed=$((2 * $(kibibytes "${option#-Xmn}"))) ;; # as much again for the old generation
+            -XX:NewSize=* | -XX:MaxNewSize=*) needed=$((2 * $(kibibytes "${option#*=}"))) ;;
+            -XX:InitialRAMPercentage=*) needed=$(kibibytes "$(percent_of "$(jvm_memory)" "${option#*=}")") ;;
             *) continue ;;
         esac
         [ "$needed" -le "$(kibibytes "$maximum")" ] || maximum=${needed}k
@@ -51,22 +67,36 @@ heap_mebibytes() {
         case $option in
             -Xmx*) size=${option#-Xmx} ;;
             -XX:MaxHeapSize=*) size=${option#*=} ;;
-            -XX:MaxRAMPercentage=*) share=$(awk -v all="$2" -v percent="${option#*=}" 'BEGIN { printf "%dm", all * percent / 100 }') ;;
+            -XX:MaxRAMPercentage=*) share=$(percent_of "$2" "${option#*=}") ;;
         esac
     done
     echo $(($(kibibytes "${size:-$share}") >> 10))
 }
 
-# unless_given -XX:NAME=VALUE ...: prints those of these options that the operator has not set. The command line
+# unless_given OPTION ...: prints those of these options that the operator has not set. The command line
 # would override JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS.
 unless_given() {
     given=$(given_options)
     for option; do
+        case $option in
+            -Xss*) name=-Xss other=-XX:ThreadStackSize= ;;
+            -XX:[+-]*) name=-XX:+${option#-XX:?} other=-XX:-${option#-XX:?} ;;
+            *) name=${option%%=*}= other=${option%%=*}= ;;
+        esac
         case $given in
-            *"${option%%=*}="*) ;;
+            *"$name"* | *"$other"*) ;;
             *) echo "$option" ;;
         esac
     done
+}
+
+# Sends the JVM's warnings to standard error, because scripts parse standard output. -Xlog:disable would also end
+# the logs that the JVM has been given before its command line.
+log_options() {
+    case $(JAVA_OPT='' JAVA_OPT_EXT='' _JAVA_OPTIONS='' given_options) in
+        *-Xlog* | *-verbose*) ;;
+        *) echo -Xlog:disable '-Xlog:all=warning,cds*=off:stderr' ;;
+    esac
 }
 
 # collector_options DEFAULT: prints options that leave one collector on: the operator's last choice, else the default.

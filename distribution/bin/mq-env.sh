@@ -86,30 +86,28 @@ run_java() {
     shift 4
     find_class_archive
     set -- -cp "$APOGEE_HOME/lib/*$more_jars" "$main" "$@"
-    if [ -e "$archive" ]; then
+    set -f
+    if [ -e "$archive" ] && ! given_options | grep -Eq 'SharedArchiveFile|ArchiveClassesAtExit|-XX:AOT'; then
         set -- "-XX:SharedArchiveFile=$archive" "$@"
     fi
-    set -f
+    given_value -XX:HeapDumpPath >/dev/null || set -- "-XX:HeapDumpPath=$state_dir/logs" "$@"
     if native_dir=$(other_native_dir); then
         for property in java.io.tmpdir io.netty.native.workdir ZstdTempFolder; do
-            [ -z "$(unless_given "-D$property=")" ] || set -- "-D$property=$native_dir" "$@"
+            given_value "-D$property" >/dev/null || set -- "-D$property=$native_dir" "$@"
         done
     fi
-    # JVM warnings go to standard error, because scripts parse standard output. The JVM ignores an outdated
-    # class archive, as in a copied installation.
+    # The JVM ignores an outdated class archive, as in a copied installation.
     # A later second compiler and neither leak detector nor flight recorder events in Netty make a start cheaper.
     # With a compiler thread for most cores, a large machine would need over 200 MiB more than server_memory allows for.
     # Inlining only small methods halves the work of the second compiler, and the code is as fast.
     # Below MetaspaceSize, loading classes causes no full collection.
     # The unquoted words are lists of options: they are split, but not expanded as file patterns.
     # shellcheck disable=SC2046,SC2086
-    exec "$JAVA" -Xlog:disable -Xlog:all=warning,cds*=off:stderr \
-        $(native_access) $(heap_option "$heap") $(unless_given "-XX:MaxDirectMemorySize=$direct") $initial_heap \
-        -Xss512k -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
-        -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=30000 \
-        $(compiler_options "$(java_home)") $(unless_given -XX:MetaspaceSize=96m) \
-        -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
-        -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError "-XX:HeapDumpPath=$state_dir/logs" \
+    exec "$JAVA" $(log_options) $(native_access) $(heap_option "$heap") $(compiler_options "$(java_home)") \
+        $(unless_given "-XX:MaxDirectMemorySize=$direct" -Xss512k -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
+            -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=30000 \
+            -XX:MetaspaceSize=96m -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
+            -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError) $initial_heap \
         ${JAVA_OPT:-} \
         "-Dapogeemq.home=$APOGEE_HOME" "-Dapogeemq.program=$program" \
         ${JAVA_OPT_EXT:-} $(collector_options "$collector") "$@"
@@ -118,10 +116,10 @@ run_java() {
 # run_sized PROGRAM MAIN [argument ...]: the same for a server whose memory grows with the machine or container.
 run_sized() {
     set -f
-    available=$(available_memory)
+    available=$(jvm_memory)
     heap=$(heap_for "$available")
     chosen_heap=$(heap_mebibytes "$heap" "$available")
-    collector=$(collector_for "$chosen_heap" "$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)")
+    collector=$(collector_for "$chosen_heap" "$(given_value -XX:ActiveProcessorCount || available_cores)")
     initial_heap=$(initial_heap_option "$available" "$collector")
     set +f
     program=$1
@@ -132,11 +130,7 @@ run_sized() {
 # Netty, zstd and lz4 unpack their native libraries into the temporary directory. If nothing can run there, as
 # with noexec, prints a directory to use instead. Otherwise fails.
 other_native_dir() {
-    temporary=/tmp
-    for option in $(given_options); do
-        case $option in -Djava.io.tmpdir=*) temporary=${option#*=} ;; esac
-    done
-    ! can_run_in "$temporary" || return 1
+    ! can_run_in "$(given_value -Djava.io.tmpdir || echo /tmp)" || return 1
     for candidate in "$archive_dir/native" ${HOME:+"$HOME/.cache/apogeemq"}; do
         if mkdir -p "$candidate" 2>/dev/null && can_run_in "$candidate"; then
             echo "$candidate"

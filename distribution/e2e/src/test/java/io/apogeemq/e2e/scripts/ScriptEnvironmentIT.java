@@ -50,6 +50,9 @@ class ScriptEnvironmentIT {
         "JAVA_OPT, -Xmx1g -XX:+UseParallelGC, -Xmx512m -XX:+UseG1GC, 512, G1",
         "JAVA_OPT, -XX:MaxRAM=1g -XX:MaxRAMPercentage=50, '', 512, Serial",
         "JAVA_OPT, @options, '', 128, G1",
+        "JAVA_OPT, -XX:NewSize=256m, '', 512, Serial",
+        "JAVA_OPT, -XX:MaxRAM=2g -XX:InitialRAMPercentage=25, '', 512, Serial",
+        "_JAVA_OPTIONS, -Xms512m -XX:+UseG1GC, -XX:+UseParallelGC, 512, G1",
         "JAVA_TOOL_OPTIONS, -XX:+UseG1GC -Xms512m, '', 512, G1",
         "JDK_JAVA_OPTIONS, -XX:+UseParallelGC, '', 128, Parallel"
     })
@@ -114,6 +117,8 @@ class ScriptEnvironmentIT {
         "262144, 64, '', -Xmx8192m -XX:MaxDirectMemorySize=8192m -Xms128m -XX:+UseG1GC",
         "262144, 64, -Xmx128m, -XX:MaxDirectMemorySize=256m -XX:+UseSerialGC",
         "262144, 64, -Xms16g -XX:+UseZGC, -Xmx16777216k -XX:MaxDirectMemorySize=16384m -XX:+UseZGC",
+        "262144, 64, -XX:ActiveProcessorCount=2, -Xmx8192m -XX:MaxDirectMemorySize=8192m -Xms256m -XX:+UseSerialGC",
+        "262144, 64, -XX:MaxRAM=4g, -Xmx512m -XX:MaxDirectMemorySize=512m -XX:+UseSerialGC",
         "6144, 2, -Xmx1g, -XX:MaxDirectMemorySize=1024m -XX:+UseSerialGC",
         "6144, 2, -XX:MaxRAMPercentage=75.0, -XX:MaxDirectMemorySize=704m -XX:+UseSerialGC",
         "6144, 2, -XX:MaxDirectMemorySize=1g, -Xmx768m -XX:+UseSerialGC"
@@ -130,6 +135,53 @@ class ScriptEnvironmentIT {
                 Stream.of(options.split(" ", -1))
                         .filter(it -> it.matches("-Xm.*|-XX:MaxDirect.*|-XX:\\+Use.*GC"))
                         .collect(Collectors.joining(" ")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JAVA_TOOL_OPTIONS",
+        "JDK_JAVA_OPTIONS",
+        "JAVA_OPT",
+        "JAVA_OPT_EXT",
+        "_JAVA_OPTIONS"
+    })
+    void everyVariableOverridesEveryDefault(String variable) {
+        List<String> flags =
+                List.of(
+                        "-XX:ThreadStackSize=1024",
+                        "-XX:ReservedCodeCacheSize=67108864",
+                        "-XX:+UsePerfData",
+                        "-XX:-HeapDumpOnOutOfMemoryError",
+                        "-XX:HeapDumpPath=dumps",
+                        "-XX:TieredStopAtLevel=4",
+                        "-XX:MaxDirectMemorySize=1000000");
+        var environment = new HashMap<>(Map.of("JAVA_OPT", "--dry-run"));
+        environment.merge(
+                variable,
+                " -Xlog:gc -XX:+PrintCommandLineFlags " + String.join(" ", flags),
+                String::concat);
+
+        try (OsProcess java = start(environment, "mqnamesrv")) {
+            assertEquals(0, java.awaitExit(Deadline.LONG), java::toString);
+            String printed = String.join(" ", java.out());
+            flags.forEach(it -> assertTrue(printed.contains(it), it + " is not in " + printed));
+            assertTrue(printed.contains("Using Serial"), printed);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"max 100000, 64", "150000 100000, 2"})
+    void theQuotaOfAContainerLimitsItsCores(String quota, String cores) throws IOException {
+        Files.writeString(
+                Files.createDirectories(FOLDER.resolve("cgroup/pod")).resolve("cpu.max"),
+                quota + "\n");
+
+        assertEquals(
+                cores,
+                onMachine(
+                        1024,
+                        64,
+                        "least=64; lower_to_cgroup cgroup /pod/broker cores_of_cgroup; echo $least"));
     }
 
     @ParameterizedTest
@@ -158,7 +210,7 @@ class ScriptEnvironmentIT {
     /** What the functions of the scripts print on such a machine, with echo for a JVM. */
     private static String onMachine(int mebibytes, int cores, String commands) {
         String script =
-                ". \"$0\"; JAVA=echo; available_memory() { echo %d; }; nproc() { echo %d; }; %s"
+                ". \"$0\"; JAVA=echo; available_memory() { echo %d; }; available_cores() { echo %d; }; %s"
                         .formatted(mebibytes, cores, commands);
         runs++;
         try (OsProcess shell =
