@@ -108,6 +108,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
             HalfRecord half = new HalfRecord(SourceRecord.of(slice));
             reply.rights().requireStored(half.record().addressedTopic(), Rights.PUB);
             requireMatch(header, half);
+            reply.account().noteEndedTransaction();
             if (decision == EndTransactionRequestHeader.COMMIT) {
                 commit(header, half, reply, isStaged);
             } else if (decision == EndTransactionRequestHeader.ROLLBACK) {

@@ -33,6 +33,7 @@ public final class Account {
     private final String owner;
     private final AtomicLongArray bytes = new AtomicLongArray(HOLDINGS.length);
     private final AtomicLongArray peaks = new AtomicLongArray(HOLDINGS.length);
+    private volatile boolean endsTransactions;
 
     Account(MemoryBudget budget, Account parent, String owner) {
         this.budget = budget;
@@ -111,6 +112,13 @@ public final class Account {
         add(holding, -fewer);
     }
 
+    /** Lets this connection go on from the reserve when other producers of its user leave their transactions open. */
+    public void noteEndedTransaction() {
+        if (!endsTransactions) {
+            endsTransactions = true;
+        }
+    }
+
     /** Takes nothing. A refusal is counted and logged. */
     public boolean hasRoom(Holding holding, long more) {
         return refusalOrNull(holding, more) == null;
@@ -151,7 +159,13 @@ public final class Account {
         }
         Account payer = payer(holding);
         Refusal refusal = payer.passedOrNull(holding, more, false);
-        return refusal == null || payer.mayGoOn(holding, more) ? null : budget.refused(refusal);
+        boolean hasRoom =
+                refusal == null
+                        || payer.mayGoOn(holding, more)
+                        || (holding == Holding.TRANSACTIONS
+                                && endsTransactions
+                                && fitsWithReserve(holding, more));
+        return hasRoom ? null : budget.refused(refusal);
     }
 
     private Refusal passedOrNull(Holding holding, long more, boolean withReserve) {

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
+import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.SendMessageRequest;
+import apache.rocketmq.v2.TransactionResolution;
 import com.google.protobuf.ByteString;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
@@ -16,6 +18,7 @@ import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.console.Console;
@@ -99,7 +102,7 @@ class AtTheLimitTest {
         gateway.start().join();
         remoting = newRemotingClient();
         sdk = opened(new Stubs(gateway));
-        for (String topic : List.of("Pulled", "Popped")) {
+        for (String topic : List.of("Paid", "Pulled", "Popped")) {
             remoting.succeeds(Requests.createTopic(topic, 1));
         }
         Deadline.await(() -> sdk.route("Popped").getMessageQueuesCount() > 0, () -> "no route");
@@ -116,32 +119,7 @@ class AtTheLimitTest {
     @ParameterizedTest
     @EnumSource
     void workGoesOnAndAnAdministratorGetsInAtTheLimitOf(Holding holding) {
-        List<Account> others =
-                IntStream.range(0, 20).mapToObj(it -> budget.ofUser("late" + it)).toList();
-        // No default: a new kind does not compile until it is decided here.
-        List<Account> newcomers =
-                switch (holding) {
-                    case CONNECTIONS,
-                            QUEUED_WORK,
-                            WAITING_PULLS,
-                            CLIENTS,
-                            GRPC_CALLS,
-                            HTTP,
-                            SESSIONS,
-                            LOCKS,
-                            LEASES,
-                            TOPICS,
-                            GROUPS,
-                            REQUESTS,
-                            PARSING,
-                            FRAMES,
-                            STALLED_READS,
-                            WAITING_SENDS,
-                            ANSWERS ->
-                            List.of(address);
-                    case TRANSACTIONS -> others; // a user must finish its own to get more
-                };
-        newcomers.forEach(it -> fill(it, holding));
+        fill(address, holding);
 
         assertWorkGoesOnAndAnAdministratorGetsIn();
     }
@@ -219,6 +197,30 @@ class AtTheLimitTest {
     }
 
     @Test
+    void aProducerThatEndsNoTransactionGetsNoneAtTheLimit() {
+        remoting.succeeds(Requests.begin("Paid", 1));
+        fill(address, Holding.TRANSACTIONS);
+
+        assertEquals(
+                ResponseCode.SYSTEM_BUSY, remoting.ask(0, Requests.begin("Paid", 2)).join().code());
+    }
+
+    @Test
+    void theHeartbeatOfApachesToolsDoesNotEndTheirSpareConnection() {
+        fill(address, Holding.CONNECTIONS);
+        User tool = newRemotingClient();
+
+        String ofTool =
+                tool.ask(0, Requests.producers(1, any -> GroupName.CLIENT_INNER_PRODUCER))
+                        .join()
+                        .remark();
+        String ofProducer = tool.ask(0, Requests.producers(1, any -> "p")).join().remark();
+
+        assertFalse(ofTool.contains("more connections"), ofTool);
+        assertTrue(ofProducer.contains("more connections"), ofProducer);
+    }
+
+    @Test
     void aNewClientIsToldWhyAndTakesNoPlaceOfAnAdministrator() {
         fill(address, Holding.CONNECTIONS);
 
@@ -271,7 +273,16 @@ class AtTheLimitTest {
         remoting.succeeds(Requests.send("Pulled", 0));
         assertEquals(ResponseCode.SUCCESS, waiting.join().code(), waiting.join().remark());
         remoting.succeeds(Requests.commit("Pullers", "Pulled", 0));
-        remoting.succeeds(Requests.begin("Pulled", pulled));
+        String id = "transaction" + pulled;
+        var half =
+                sdk.send(
+                        Stubs.message(
+                                "Paid",
+                                "x",
+                                it -> it.setMessageId(id).setMessageType(MessageType.TRANSACTION)));
+        Stubs.assertCode(
+                Code.OK,
+                sdk.end("Paid", id, half.getTransactionId(), TransactionResolution.COMMIT));
 
         long withTheCall = address.bytes(Holding.WAITING_PULLS) + 4096;
         var receive =

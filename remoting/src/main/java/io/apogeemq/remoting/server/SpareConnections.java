@@ -1,8 +1,12 @@
 package io.apogeemq.remoting.server;
 
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
 import io.apogeemq.remoting.transport.ChannelConnection;
 import io.apogeemq.remoting.transport.RequestReceiver;
 import java.net.InetAddress;
@@ -25,6 +29,8 @@ final class SpareConnections implements RequestReceiver {
 
     /** Time for a handshake and the first request. */
     private static final int SILENT_SECONDS = 3;
+
+    private static final int TOOL_HEARTBEAT_BYTES = 1024;
 
     private final RequestReceiver server;
 
@@ -78,7 +84,7 @@ final class SpareConnections implements RequestReceiver {
 
     @Override
     public void onRequest(RemotingCommand request, ChannelConnection connection) {
-        if (!producesOrConsumes(request.code())) {
+        if (!producesOrConsumes(request)) {
             synchronized (this) {
                 open.replace(connection, true);
             }
@@ -97,18 +103,33 @@ final class SpareConnections implements RequestReceiver {
         connection.ioThread().execute(connection::close); // after the answer has left
     }
 
-    private static boolean producesOrConsumes(int code) {
-        return switch (code) {
-            case RequestCode.HEART_BEAT,
-                    RequestCode.PULL_MESSAGE,
+    private static boolean producesOrConsumes(RemotingCommand request) {
+        return switch (request.code()) {
+            case RequestCode.HEART_BEAT -> !isOfTool(request);
+            case RequestCode.PULL_MESSAGE,
                     RequestCode.LITE_PULL_MESSAGE,
                     RequestCode.POP_MESSAGE,
                     RequestCode.POP_LITE_MESSAGE,
                     RequestCode.NOTIFICATION,
                     RequestCode.LITE_SUBSCRIPTION_CTL ->
                     true;
-            default -> RequestCode.carriesMessages(code);
+            default -> RequestCode.carriesMessages(request.code());
         };
+    }
+
+    /** Apache's mqadmin and dashboard send heartbeats too, for a producer that every client has. */
+    private static boolean isOfTool(RemotingCommand heartbeat) {
+        if (heartbeat.body().readableBytes() > TOOL_HEARTBEAT_BYTES) {
+            return false;
+        }
+        try {
+            HeartbeatData members = WireJson.read(heartbeat.bodyBytes(), HeartbeatData.class);
+            return members.consumerDataSet().isEmpty()
+                    && members.producerDataSet().stream()
+                            .allMatch(it -> it.groupName().equals(GroupName.CLIENT_INNER_PRODUCER));
+        } catch (MqException malformed) {
+            return false;
+        }
     }
 
     @Override
