@@ -11,7 +11,7 @@ import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Workers;
-import io.apogeemq.grpc.call.ArrivingBytes;
+import io.apogeemq.grpc.call.CallTracer;
 import io.apogeemq.grpc.call.Client;
 import io.apogeemq.grpc.call.Peers;
 import io.apogeemq.grpc.call.RequestReader;
@@ -185,7 +185,7 @@ final class GatewayServer {
                     .directExecutor()
                     .fallbackHandlerRegistry(rpcs)
                     .addTransportFilter(peers.filter())
-                    .addStreamTracerFactory(ArrivingBytes.factory())
+                    .addStreamTracerFactory(CallTracer.factory(peers))
                     // No SDK compresses calls, and gRPC would unpack them on the io thread.
                     .decompressorRegistry(
                             DecompressorRegistry.emptyInstance()

@@ -136,10 +136,13 @@ final class Peer {
         return account;
     }
 
-    void countRefused(Subject subject, String clientId, String text) {
+    void countRefused(Code code) {
+        shared.countRefused(code);
+    }
+
+    void report(Subject subject, String clientId, String text) {
         String host = ((InetSocketAddress) channel.remoteAddress()).getHostString();
-        shared.countRefused(
-                subject, clientId.isEmpty() ? host : host + " (" + clientId + ")", text);
+        shared.report(subject, clientId.isEmpty() ? host : host + " (" + clientId + ")", text);
     }
 
     long bytesInUse() {

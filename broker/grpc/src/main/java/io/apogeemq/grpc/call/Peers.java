@@ -1,5 +1,6 @@
 package io.apogeemq.grpc.call;
 
+import apache.rocketmq.v2.Code;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.grpc.cluster.BrokerConnections;
@@ -106,8 +107,11 @@ public final class Peers {
         return open.size();
     }
 
-    void countRefused(Subject subject, String client, String text) {
-        refusedCalls.merge(subject.reason(), 1L, Long::sum);
+    void countRefused(Code code) {
+        refusedCalls.merge(code.name(), 1L, Long::sum);
+    }
+
+    void report(Subject subject, String client, String text) {
         if (!text.endsWith(Stakes.PAUSED)) {
             refusals.count(subject, client, text);
         }

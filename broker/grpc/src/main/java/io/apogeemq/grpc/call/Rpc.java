@@ -1,10 +1,10 @@
 package io.apogeemq.grpc.call;
 
 import apache.rocketmq.v2.Code;
+import apache.rocketmq.v2.Status;
 import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.protocol.Forwarded;
-import io.apogeemq.remoting.protocol.inspect.Refused.Stake;
 import io.apogeemq.remoting.protocol.inspect.Refused.Subject;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -37,7 +37,7 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
     }
 
     void start(Metadata headers) {
-        ArrivingBytes.reportTo(this);
+        CallTracer.reportTo(this);
         try {
             Forwarded identity = peer.identity(headers);
             Client client = peer.client(headers, identity);
@@ -152,6 +152,14 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
 
     @Override
     public void send(R response) {
+        Status status = CallRefusals.statusIn(response);
+        if (status.getCode() != Code.OK) {
+            report(status.getCode(), status.getMessage());
+        }
+        write(response);
+    }
+
+    private void write(R response) {
         if (isClosed) {
             return;
         }
@@ -177,7 +185,7 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
     public void refuse(Throwable failure) {
         Refusal refusal = Statuses.refusal(failure);
         count(refusal);
-        send(definition.refusals().apply(refusal.status()));
+        write(definition.refusals().apply(refusal.status()));
         close(hasOneRequest ? io.grpc.Status.OK : refusal.transportStatus());
     }
 
@@ -191,13 +199,20 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
         if (isClosed || refusal.code() == Code.MESSAGE_NOT_FOUND) {
             return;
         }
+        peer.countRefused(refusal.code());
+        report(refusal.code(), refusal.getMessage());
+    }
+
+    private void report(Code code, String text) {
         String method = stream.getMethodDescriptor().getBareMethodName();
-        Stake stake = "SendMessage".equals(method) ? Stake.MESSAGES : Stake.PROGRESS;
-        CallNames names = CallNames.of(request);
-        peer.countRefused(
-                new Subject(stake, method, refusal.code().name(), names.topic(), names.group(), ""),
-                call == null ? "" : call.client().id(),
-                refusal.getMessage());
+        report(CallRefusals.byGateway(method, code, CallNames.of(request)), text);
+    }
+
+    /** Tells the doctor of a refusal, unless the call has had its answer. */
+    void report(Subject subject, String text) {
+        if (!isClosed) {
+            peer.report(subject, call == null ? "" : call.client().id(), text);
+        }
     }
 
     private void close(io.grpc.Status status) {

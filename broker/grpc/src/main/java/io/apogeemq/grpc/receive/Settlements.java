@@ -114,13 +114,10 @@ public final class Settlements {
             Call call, ForwardMessageToDeadLetterQueueRequest request) {
         return new Leases(call, Names.group(request.getGroup()), Names.topic(request.getTopic()))
                 .deadLetter(ReceiptHandle.parse(request.getReceiptHandle()), request.getMessageId())
-                .handle(
-                        (done, failure) ->
+                .thenApply(
+                        done ->
                                 ForwardMessageToDeadLetterQueueResponse.newBuilder()
-                                        .setStatus(
-                                                failure == null
-                                                        ? Statuses.OK
-                                                        : Statuses.refusal(failure).status())
+                                        .setStatus(Statuses.OK)
                                         .build());
     }
 

@@ -1,0 +1,68 @@
+package io.apogeemq.grpc.call;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+
+/** Reports what gRPC does not show to a call: the bytes that it buffers, and the calls that it refuses itself. */
+public final class CallTracer extends ServerStreamTracer {
+    private static final Context.Key<CallTracer> KEY = Context.key("arriving");
+
+    private final Peers peers;
+    private final String method;
+    private Metadata headers; // null once the call has started
+    private Rpc<?, ?> receiver; // null until the call has started; nothing is buffered before
+
+    private CallTracer(Peers peers, String method, Metadata headers) {
+        this.peers = peers;
+        this.method = method;
+        this.headers = headers;
+    }
+
+    public static ServerStreamTracer.Factory factory(Peers peers) {
+        return new ServerStreamTracer.Factory() {
+            @Override
+            public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                return new CallTracer(peers, method, headers);
+            }
+        };
+    }
+
+    /** Call while the call starts. */
+    static void reportTo(Rpc<?, ?> receiver) {
+        CallTracer tracer = KEY.get();
+        tracer.receiver = receiver;
+        tracer.headers = null;
+    }
+
+    @Override
+    public Context filterContext(Context context) {
+        return context.withValue(KEY, this);
+    }
+
+    @Override
+    public void inboundWireSize(long bytes) {
+        if (receiver != null) {
+            receiver.onBytes(bytes);
+        }
+    }
+
+    /** A request is too large, is compressed, or names an unknown RPC. Other errors mean that the client has left. */
+    @Override
+    public void streamClosed(Status status) {
+        Status.Code code = status.getCode();
+        if (code != Status.Code.RESOURCE_EXHAUSTED && code != Status.Code.UNIMPLEMENTED) {
+            return;
+        }
+        var subject = CallRefusals.byGrpc(method.substring(method.lastIndexOf('/') + 1), code);
+        String text = requireNonNullElse(status.getDescription(), "");
+        if (receiver != null) {
+            receiver.report(subject, text);
+        } else {
+            peers.report(subject, requireNonNullElse(headers.get(Identities.CLIENT_ID), ""), text);
+        }
+    }
+}
