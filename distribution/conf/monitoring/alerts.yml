@@ -53,12 +53,12 @@ groups:
           description: At the limit, more topics get no route. Delete unused topics, or give it more heap.
 
       - alert: ApogeeTasksFail
-        expr: apogee_failing_tasks > 0
+        expr: apogee_failing_tasks > 0 or on (job, instance) apogee_process_failing_tasks > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Broker {{ $labels.node_id }} at {{ $labels.instance }} has failing background tasks
-          description: mqadmin brokerStatus names them.
+          summary: The server at {{ $labels.instance }} has failing background tasks
+          description: mqadmin doctor names them.
 
       - alert: ApogeeRequestsRefused
         # One burst, as in a failover, sets the metric for 40 seconds.

@@ -76,11 +76,12 @@ tests:
     interval: 1m
     input_series:
       - {series: 'apogee_failing_tasks{instance="bad"}', values: 1x30}
+      - {series: 'apogee_process_failing_tasks{instance="gateway"}', values: 1x30}
       - {series: 'apogee_failing_tasks{instance="good"}', values: 0x18 1 0x10}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ApogeeTasksFail", alertstate="firing"})
         eval_time: 20m
-        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+        exp_samples: [{labels: '{instance="bad"}', value: 1}, {labels: '{instance="gateway"}', value: 1}]
 
   - name: ApogeeRequestsRefused
     interval: 1m

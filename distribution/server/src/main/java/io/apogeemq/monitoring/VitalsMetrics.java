@@ -22,6 +22,11 @@ record VitalsMetrics(ProcessWatch process) implements MetricSource {
                         refusing));
         out.accept(
                 gauge(
+                        "apogee_process_failing_tasks",
+                        "Pools and tasks outside a store that keep failing.",
+                        process.lastingProblems().size()));
+        out.accept(
+                gauge(
                         "apogee_restart_problems",
                         "Settings and files that the next start could not use.",
                         process.rehearsal().run().problems().size()));

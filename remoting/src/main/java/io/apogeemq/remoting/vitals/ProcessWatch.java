@@ -41,6 +41,11 @@ public final class ProcessWatch {
         return tasks;
     }
 
+    /** The problems of those tasks that keep failing, by their names. */
+    public Map<String, String> lastingProblems() {
+        return tasks.problemsLasting(TASK_PATIENCE);
+    }
+
     public Rehearsal rehearsal() {
         return rehearsal;
     }
@@ -48,7 +53,7 @@ public final class ProcessWatch {
     /** The vitals of one server of this process. Reads files. */
     public Vitals vitals(
             boolean isAlive, boolean isReady, String state, Optional<FailingTasks> ofServer) {
-        Map<String, String> failing = tasks.problemsLasting(TASK_PATIENCE);
+        Map<String, String> failing = lastingProblems();
         ofServer.ifPresent(it -> failing.putAll(it.problemsLasting(TASK_PATIENCE)));
         Vitals.NextStart nextStart = rehearsal.run();
         return new Vitals(
