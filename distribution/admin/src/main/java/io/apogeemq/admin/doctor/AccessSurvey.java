@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Asks the servers that have answered whom they admit, and the masters for their users. Immutable. */
+/** Asks the servers that have answered whom they admit, and the brokers for their users. Immutable. */
 final class AccessSurvey {
     private final AdminClient admin;
     private final Inspections inspections;
@@ -47,24 +47,24 @@ final class AccessSurvey {
                         .filter(AccessFacts::isGuarded)
                         .map(AccessFacts::about)
                         .collect(Collectors.toSet());
-        List<BrokerNode> masters =
+        List<BrokerNode> nodes =
                 brokers.stream()
-                        .filter(it -> it.node().isMaster() && guarded.contains(it.about()))
+                        .filter(it -> guarded.contains(it.about()))
                         .map(BrokerFacts::node)
                         .toList();
-        return masters.size() < 2
+        return nodes.size() < 2
                 ? List.of()
-                : fanout.each(masters, it -> Asked.of(it.address(), () -> usersOf(it))).stream()
+                : fanout.each(nodes, it -> Asked.of(it.address(), () -> usersOf(it))).stream()
                         .flatMap(it -> it.answer().flatMap(facts -> facts).stream())
                         .toList();
     }
 
     /** Others than super users don't ask: each of their runs would leave a refusal in the audit log. */
-    private Optional<UnlikeUsers.Facts> usersOf(BrokerNode master) {
-        return inspections.identity(master.address()).isSuperUser()
+    private Optional<UnlikeUsers.Facts> usersOf(BrokerNode broker) {
+        return inspections.identity(broker.address()).isSuperUser()
                 ? Optional.of(
                         new UnlikeUsers.Facts(
-                                master, BrokerUsers.ask(admin.users(), master.address())))
+                                broker, BrokerUsers.ask(admin.users(), broker.address())))
                 : Optional.empty();
     }
 }

@@ -11,27 +11,27 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 
-/** Masters of a cluster whose users differ: one is new, or was down during a change. */
+/** Brokers of a cluster whose users differ: one is new, was down during a change, or has other ACL files. */
 final class UnlikeUsers implements Check {
-    /** What one master told. */
-    record Facts(BrokerNode master, BrokerUsers users) {}
+    /** What one broker told. */
+    record Facts(BrokerNode broker, BrokerUsers users) {}
 
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
         for (Facts one : cluster.users()) {
-            String clusterName = one.master().cluster();
+            String clusterName = one.broker().cluster();
             Facts fullest =
                     Collections.max(
                             cluster.users().stream()
-                                    .filter(it -> it.master().cluster().equals(clusterName))
+                                    .filter(it -> it.broker().cluster().equals(clusterName))
                                     .toList(),
                             Comparator.comparingInt(it -> it.users().count()));
             List<String> names = one.users().unlike(fullest.users());
             if (!names.isEmpty()) {
-                About about = About.broker(one.master().brokerName(), one.master().address());
+                About about = About.broker(one.broker().brokerName(), one.broker().address());
                 findings.add(
                         Finding.of(Kind.UNLIKE_USERS, Severity.WARNING, about)
-                                .text("other", fullest.master().address())
+                                .text("other", fullest.broker().address())
                                 .names("users", names)
                                 .command("listUser", "-c", clusterName));
             }

@@ -195,6 +195,28 @@ class OutcomesTest {
     }
 
     @Test
+    void aReplicaWhoseAclFileLacksAnAccount() throws IOException {
+        String ofBoth =
+                "globalWhiteRemoteAddresses: [127.0.0.1]\naccounts:\n- {accessKey: operator, secretKey: secret-one, admin: true}\n";
+        Path whole =
+                Files.writeString(
+                        directory.resolve("a.yml"),
+                        ofBoth + "- {accessKey: payroll, secretKey: secret-two}\n");
+        Path lacking = Files.writeString(directory.resolve("b.yml"), ofBoth);
+        BrokerServer master = servers.startMaster("a", "aclEnable=true", "plainAclFile=" + whole);
+        String slave =
+                servers.startSlave("b", 1, "aclEnable=true", "plainAclFile=" + lacking).address();
+        servers.awaitMaster(master, 1);
+
+        try (var admin =
+                AdminClient.connect(
+                        servers.nameServers(), new Credentials("operator", "secret-one"))) {
+            assertSays(
+                    Patient.of(new Doctor(admin).examine(), Kind.UNLIKE_USERS), slave, "payroll");
+        }
+    }
+
+    @Test
     void aBrokerThatWaitsForAnElectionIsNotToldToStart() throws IOException {
         BrokerServer master = servers.startElected("a");
         servers.awaitMaster(master, 0);
