@@ -3,6 +3,7 @@ package io.apogeemq.broker.metrics;
 import io.apogeemq.broker.config.MetricsKeys;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.pop.PopFeature;
+import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import java.util.HashSet;
@@ -18,7 +19,7 @@ final class RoleMetrics {
         scrape.add(Metric.NAME_SERVERS, sources.registration().nameServers().registeredCount());
         scrape.add(Metric.FAILING_TASKS, host.store().failingTasks().problems().size());
         scrape.add(Metric.ACCESS_REFUSALS, (double) host.guard().refusals());
-        scrape.add(Metric.CLIENT_REFUSED, host.guard().refusedClient().isPresent());
+        scrape.add(Metric.CLIENT_REFUSED, host.guard().refusedClient(Rights.ALL).isPresent());
         if (scrape.isOn(MetricsKeys.STATS)) {
             scrape.add(Metric.PERMISSION, host.live().brokerPermission());
             scrape.add(Metric.TOPICS, sources.core().topics().configs().size());

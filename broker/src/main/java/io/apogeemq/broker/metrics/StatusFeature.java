@@ -20,6 +20,7 @@ import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.server.Reply;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Reports the state and traffic of the broker to RocketMQ's tools. */
 public final class StatusFeature {
@@ -27,16 +28,17 @@ public final class StatusFeature {
         FeatureHost host = core.host();
         StatsFeature stats = core.stats();
         stats.addStatusRows(follower.status()::rows);
-        stats.addStatusRows(
-                () ->
-                        host.guard()
-                                .refusedClient()
-                                .map(it -> Map.of("apogee.refusedClient", it))
-                                .orElse(Map.of()));
+
         var runtime = new RuntimeTable(core, delays.timers());
         host.serve(
                 GET_BROKER_RUNTIME_INFO,
-                (request, reply) -> reply.succeedWith(new KvTable(runtime.rows())),
+                (request, reply) -> {
+                    Map<String, String> rows = new TreeMap<>(runtime.rows());
+                    host.guard()
+                            .refusedClient(reply.rights())
+                            .ifPresent(it -> rows.put("apogee.refusedClient", it));
+                    reply.succeedWith(new KvTable(rows));
+                },
                 Permission.cluster(GET),
                 ADMIN,
                 ANY_ROLE);

@@ -3,6 +3,8 @@ package io.apogeemq.broker.replication;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.machine.Link;
+import io.apogeemq.remoting.protocol.inspect.Refused;
+import io.apogeemq.remoting.vitals.RefusalCounts;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,9 +20,11 @@ import java.util.stream.Stream;
  */
 final class ReplicaGate {
     private final Guard guard;
+    private final RefusalCounts refusals;
     private final List<String> secrets;
 
-    ReplicaGate(Guard guard) {
+    ReplicaGate(Guard guard, RefusalCounts refusals) {
+        this.refusals = refusals;
         this.guard = guard;
         this.secrets =
                 Stream.concat(
@@ -51,7 +55,12 @@ final class ReplicaGate {
         InetAddress address = addressOf(link);
         if (!guard.admitsServer(address, "the log, on the replication port")) {
             String list = guard.config().isEnabled() ? "trustedServerAddresses" : "adminAddresses";
-            throw new IOException(why + ", and its address is not among " + list);
+            String problem = why + ", and its address is not among " + list;
+            refusals.count(
+                    Refused.Subject.of(Refused.Stake.PROGRESS, "REPLICATION", "NO_PERMISSION"),
+                    address.getHostAddress(),
+                    problem);
+            throw new IOException(problem);
         }
         return () -> guard.stillAdmitsServer(address);
     }

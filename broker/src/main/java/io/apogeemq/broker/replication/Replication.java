@@ -80,7 +80,7 @@ public final class Replication implements AutoCloseable {
             Site site,
             Optional<LogEpochs> epochs,
             Supplier<List<String>> slaves) {
-        this.gate = new ReplicaGate(host.guard());
+        this.gate = new ReplicaGate(host.guard(), host.machine().watch().refusals());
         this.identity = host.identity();
         this.store = host.store();
         this.slaves = slaves;

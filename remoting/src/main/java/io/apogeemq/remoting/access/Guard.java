@@ -162,8 +162,8 @@ public final class Guard implements AutoCloseable {
     }
 
     /** Who was refused and why, if a producer or consumer was in the last half minute. */
-    public Optional<String> refusedClient() {
-        return refusedClient.recent();
+    public Optional<String> refusedClient(Rights asker) {
+        return refusedClient.recent(asker);
     }
 
     /** The permissions of the server's requests, by code. */

@@ -48,10 +48,16 @@ final class RefusedClient {
         }
     }
 
-    Optional<String> recent() {
+    /** Only super users and the refused user learn the names. */
+    Optional<String> recent(Rights asker) {
         return Optional.ofNullable(latest)
                 .filter(it -> clock.nanoTime() - it.nanos < RECENT.toNanos())
-                .map(RefusedClient::text);
+                .map(
+                        it ->
+                                asker.isOrOversees(it.user)
+                                        ? text(it)
+                                        : RequestCode.nameOf(it.code)
+                                                + " of another client, which a super user can see");
     }
 
     private static String text(Refusal refusal) {

@@ -118,6 +118,11 @@ public final class Rights {
         return isUnlimited() || isSuper(current());
     }
 
+    /** Whether the sender is this user or a super user. An empty name is nobody's. */
+    public boolean isOrOversees(String user) {
+        return isSuperUser() || (!user.isEmpty() && user.equals(user()));
+    }
+
     /** Whether a super user has signed. No address and no setting stands in for that. */
     public boolean isSignedBySuperUser() {
         return sender.proof() == Proof.USER && sender.secret() != null && isSuper(current());

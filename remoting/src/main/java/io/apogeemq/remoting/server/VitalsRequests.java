@@ -3,6 +3,7 @@ package io.apogeemq.remoting.server;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.FailingTasks;
+import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -80,21 +81,19 @@ public final class VitalsRequests {
     }
 
     private static Vitals shown(Vitals vitals, Rights rights) {
-        return rights.isSuperUser()
-                ? vitals
-                : vitals.withRefusals(
-                        vitals.refusals().stream().map(it -> shown(it, rights)).toList());
+        return vitals.withRefusals(
+                vitals.refusals().stream().map(it -> shown(it, rights)).toList());
     }
 
     /** Of the refusals of others, a user sees only the names that it may use itself. */
     private static Refused shown(Refused row, Rights rights) {
         Refused.Subject of = row.subject();
-        if (!of.user().isEmpty() && of.user().equals(rights.user())) {
+        if (rights.isOrOversees(of.user())) {
             return row;
         }
         return new Refused(
                 of.naming(
-                        rights.mayRead(of.topic()) ? of.topic() : "",
+                        mayKnow(of.topic(), rights) ? of.topic() : "",
                         rights.mayJoin(of.group()) ? of.group() : "",
                         ""),
                 "",
@@ -102,5 +101,11 @@ public final class VitalsRequests {
                 row.count(),
                 row.spanMillis(),
                 row.quietMillis());
+    }
+
+    /** Any user may wait at a light queue that does not exist yet, so that right proves nothing. */
+    private static boolean mayKnow(String topic, Rights rights) {
+        return rights.mayUse(topic, Rights.PUB)
+                || (rights.mayRead(topic) && !LightQueueName.isLight(topic));
     }
 }

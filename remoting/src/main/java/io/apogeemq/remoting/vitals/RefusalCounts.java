@@ -48,7 +48,13 @@ public final class RefusalCounts {
         long now = clock.nanoTime();
         Map<Subject, Row> table = recent(subject.stake(), now);
         Subject key =
-                subject.naming(cut(subject.topic()), cut(subject.group()), cut(subject.user()));
+                new Subject(
+                        subject.stake(),
+                        cut(subject.request()),
+                        subject.reason(),
+                        cut(subject.topic()),
+                        cut(subject.group()),
+                        cut(subject.user()));
         if (table.size() >= NAMED_ROWS && !table.containsKey(key)) {
             key = key.naming("", "", "");
         }
@@ -92,7 +98,7 @@ public final class RefusalCounts {
         List<Refused> all = copy();
         all.sort(
                 Comparator.comparing((Refused it) -> !it.isAlarming(Refused.PATIENCE))
-                        .thenComparing(it -> it.subject().stake())
+                        .thenComparing(it -> it.subject().stake() == Stake.NOTHING)
                         .thenComparingLong(it -> -it.count()));
         return all;
     }
@@ -116,9 +122,10 @@ public final class RefusalCounts {
                 TimeUnit.NANOSECONDS.toMillis(nowNanos - row.lastNanos));
     }
 
-    /** An application may send rarely. What a client repeats by itself is over after a minute of quiet. */
+    /** An application may send rarely. What a client repeats by itself is soon over, so two restarts don't add up. */
     private Map<Subject, Row> recent(Stake stake, long nowNanos) {
-        long keptNanos = TimeUnit.MINUTES.toNanos(stake == Stake.MESSAGES ? 10 : 1);
+        long keptNanos =
+                stake == Stake.MESSAGES ? TimeUnit.MINUTES.toNanos(10) : Refused.PATIENCE.toNanos();
         Map<Subject, Row> table =
                 rows.computeIfAbsent(stake, it -> new LinkedHashMap<>(16, 0.75f, true));
         Iterator<Row> oldest = table.values().iterator();

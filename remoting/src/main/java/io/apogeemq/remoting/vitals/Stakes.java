@@ -43,7 +43,8 @@ public final class Stakes {
             return Optional.empty();
         }
         if (RequestCode.carriesMessages(requestCode) && !isTool(group)) {
-            return Optional.of(Stake.MESSAGES);
+            return Optional.of(
+                    passesByItself(responseCode, remark) ? Stake.PROGRESS : Stake.MESSAGES);
         }
         if (responseCode == ResponseCode.TOPIC_NOT_EXIST && isMadeOnDemand(topic)) {
             return Optional.empty();
@@ -58,8 +59,20 @@ public final class Stakes {
                 : Optional.of(Stake.NOTHING);
     }
 
+    /** A failover, a restart or a drain causes these. The message is stored, or its client tries another broker. */
+    private static boolean passesByItself(int responseCode, String remark) {
+        return switch (responseCode) {
+            case ResponseCode.SERVICE_NOT_AVAILABLE,
+                    ResponseCode.SLAVE_NOT_AVAILABLE,
+                    ResponseCode.FLUSH_SLAVE_TIMEOUT ->
+                    true;
+            case ResponseCode.NO_PERMISSION -> remark.contains("sending message is forbidden");
+            default -> false;
+        };
+    }
+
     /** Whether a person sends or reads in the name of this group, who sees the error. */
-    public static boolean isTool(String group) {
+    private static boolean isTool(String group) {
         return GROUPS_OF_TOOLS.contains(group);
     }
 

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.inspect.Refused;
 import io.apogeemq.remoting.protocol.inspect.Refused.Stake;
 import io.apogeemq.remoting.protocol.inspect.Refused.Subject;
@@ -39,6 +41,52 @@ class VitalsTest {
 
         assertEquals(List.of(40, 50, 60, 70, 80), alarmed);
         assertEquals(List.of(), counts.all());
+    }
+
+    @Test
+    void theSendsThatARollingRestartOrADrainRefusesRaiseNoAlarm() {
+        for (int second = 0; second < 300; second++) {
+            if (second % 75 < 30) {
+                refuseSendsOnAnOldRoute();
+            }
+
+            assertEquals(0, alarms(), "in second " + second);
+            clock.advance(Duration.ofSeconds(1));
+        }
+    }
+
+    @Test
+    void theSameAlarmWithinAMinuteIfNoNewRouteEndsThem() {
+        for (int second = 0; second < 45; second++) {
+            refuseSendsOnAnOldRoute();
+            clock.advance(Duration.ofSeconds(1));
+        }
+
+        assertEquals(4, alarms());
+    }
+
+    private void refuseSendsOnAnOldRoute() {
+        for (int code :
+                List.of(
+                        ResponseCode.SERVICE_NOT_AVAILABLE,
+                        ResponseCode.SLAVE_NOT_AVAILABLE,
+                        ResponseCode.FLUSH_SLAVE_TIMEOUT,
+                        ResponseCode.NO_PERMISSION)) {
+            Stake stake =
+                    Stakes.of(
+                                    RequestCode.SEND_MESSAGE,
+                                    code,
+                                    "sending message is forbidden",
+                                    "Orders",
+                                    "P")
+                            .orElseThrow();
+            counts.count(
+                    Subject.of(stake, "SEND_MESSAGE", ResponseCode.nameOf(code)), "client", "why");
+        }
+    }
+
+    private long alarms() {
+        return counts.all().stream().filter(it -> it.isAlarming(Refused.PATIENCE)).count();
     }
 
     @Test

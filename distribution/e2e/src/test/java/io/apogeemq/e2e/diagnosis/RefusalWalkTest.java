@@ -36,6 +36,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.ConnectionOptions;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.remoting.vitals.Stakes;
@@ -96,7 +97,7 @@ class RefusalWalkTest {
                         RequestCode.SEND_MESSAGE,
                         Map.of("answer", "" + code, "topic", "T", "producerGroup", "P"),
                         times++);
-                String said = said(new Doctor(patient.admin()));
+                String said = said(impatientDoctor());
                 assertEquals(
                         !Stakes.isResult(code),
                         said.contains(
@@ -132,6 +133,18 @@ class RefusalWalkTest {
             }
         }
         awaitSaid("with TOO_MANY", "with BAD_FRAME", "with TLS");
+    }
+
+    @Test
+    void theReplicationPort() throws IOException {
+        int port = TestPorts.next();
+        servers.start("a", "haListenPort=" + port, "adminAddresses=127.0.0.2");
+
+        for (int i = 0; i < 3; i++) {
+            sayAndAwaitEnd(port, new byte[Long.BYTES]);
+        }
+
+        awaitSaid("REPLICATION 3 times with NO_PERMISSION", "adminAddresses");
     }
 
     @Test
@@ -209,6 +222,20 @@ class RefusalWalkTest {
                                 .vitals(other.cluster().masters().get(0).address())
                                 .toString();
                 assertFalse(told.matches("(?s).*(Salaries|Payer|payroll).*"), told);
+
+                cluster.createTopic("Bonuses", 1);
+                assertThrows(
+                        MqException.class, () -> producer.send(Message.of("Bonuses", new byte[1])));
+
+                for (AdminClient allowed : List.of(own, cluster.admin())) {
+                    assertTrue(said(new Doctor(allowed)).contains("Bonuses"));
+                }
+                told =
+                        said(new Doctor(other))
+                                + other.cluster()
+                                        .brokerStatus(other.cluster().masters().get(0).address());
+                assertTrue(told.contains("has just refused a producer"), told);
+                assertFalse(told.matches("(?s).*(Bonuses|payroll).*"), told);
             }
         }
     }
@@ -268,8 +295,12 @@ class RefusalWalkTest {
     }
 
     private void awaitSaid(String... parts) {
-        var doctor = new Doctor(new ClusterSurvey(patient.admin(), new Fanout()), Duration.ZERO);
+        Doctor doctor = impatientDoctor();
         Deadline.await(() -> Stream.of(parts).allMatch(said(doctor)::contains), () -> said(doctor));
+    }
+
+    private Doctor impatientDoctor() {
+        return new Doctor(new ClusterSurvey(patient.admin(), new Fanout()), Duration.ZERO);
     }
 
     private static String said(Doctor doctor) {
