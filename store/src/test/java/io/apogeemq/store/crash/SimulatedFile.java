@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
  * that is on disk too.
  *
  * <p>Bytes behind the end are zeros for processes. On disk they may be there already: they come into
- * sight when the length covers them, as when data gets to disk before its inode.
+ * sight when the length covers them, as when data gets to disk before its inode. Zeros that were never written take no memory at the end of a file.
  */
 final class SimulatedFile implements Node {
 
@@ -45,9 +45,10 @@ final class SimulatedFile implements Node {
     }
 
     void setLength(int bytes) {
-        ByteBuffer view = content(bytes);
-        if (bytes < length) {
-            view.put(bytes, new byte[length - bytes]);
+        ByteBuffer view = content(mapped ? bytes : 0);
+        int end = Math.min(length, view.capacity());
+        if (bytes < end) {
+            view.put(bytes, new byte[end - bytes]);
         }
         length = bytes;
         pendLength();
@@ -55,9 +56,11 @@ final class SimulatedFile implements Node {
 
     int read(ByteBuffer target, long position) {
         int count = (int) Math.max(0, Math.min(target.remaining(), length - position));
-        if (count > 0) {
-            target.put(content(0).slice((int) position, count));
+        int stored = (int) Math.max(0, Math.min(count, content(0).capacity() - position));
+        if (stored > 0) {
+            target.put(content.slice((int) position, stored));
         }
+        target.put(new byte[count - stored]);
         return count;
     }
 
@@ -73,7 +76,7 @@ final class SimulatedFile implements Node {
 
     byte[] bytes() {
         byte[] copy = new byte[length];
-        content(0).get(0, copy);
+        read(ByteBuffer.wrap(copy), 0);
         return copy;
     }
 
@@ -99,7 +102,7 @@ final class SimulatedFile implements Node {
 
     private ByteBuffer content(int atLeast) {
         ByteBuffer now = content;
-        int needed = sectorsOf(Math.max(atLeast, Math.max(length, onDisk.length))) * SECTOR_BYTES;
+        int needed = sectorsOf(Math.max(atLeast, onDisk.length)) * SECTOR_BYTES;
         if (now == null) {
             now = ByteBuffer.wrap(Arrays.copyOf(onDisk, needed));
             Arrays.fill(now.array(), Math.min(length, needed), needed, (byte) 0);
@@ -181,7 +184,7 @@ final class SimulatedFile implements Node {
         if (content == null) {
             return;
         }
-        onDisk = withRoom(onDisk, to * SECTOR_BYTES);
+        onDisk = withRoom(onDisk, Math.min(to * SECTOR_BYTES, content.capacity()));
         overlay(onDisk, from, to, random, share);
     }
 
@@ -214,7 +217,7 @@ final class SimulatedFile implements Node {
             return false;
         }
         byte[] now = new byte[bytes];
-        content(0).get(from, now);
+        read(ByteBuffer.wrap(now), from);
         int room = Math.min(onDisk.length, from + bytes);
         return Arrays.equals(
                 Arrays.copyOf(Arrays.copyOfRange(onDisk, Math.min(from, room), room), bytes), now);
@@ -228,21 +231,21 @@ final class SimulatedFile implements Node {
      * @param share of the dirty sectors that happened to get to disk
      */
     SimulatedFile afterPowerCut(SplittableRandom random, double share, DirectBuffers buffers) {
-        byte[] image = withRoom(onDisk, sectorsOf(length) * SECTOR_BYTES).clone();
+        byte[] image = withRoom(onDisk, content == null ? 0 : content.capacity()).clone();
         int lengths = share == 0 ? 0 : random.nextInt(pendingLengths.length + 1);
         if (share == 1) {
             lengths = pendingLengths.length;
         }
         int end = lengthOnDisk;
         for (int i = 0; i < lengths; i++) {
-            if (pendingLengths[i] < end) {
+            if (pendingLengths[i] < Math.min(end, image.length)) {
                 Arrays.fill(image, pendingLengths[i], image.length, (byte) 0);
             }
             end = pendingLengths[i];
         }
         overlay(image, 0, sectorsOf(length), random, share);
-        byte[] exact = Arrays.copyOf(image, sectorsOf(end) * SECTOR_BYTES);
-        Arrays.fill(exact, end, exact.length, (byte) 0);
+        byte[] exact = Arrays.copyOf(image, Math.min(sectorsOf(end) * SECTOR_BYTES, image.length));
+        Arrays.fill(exact, Math.min(end, exact.length), exact.length, (byte) 0);
         return new SimulatedFile(buffers, exact, end);
     }
 
