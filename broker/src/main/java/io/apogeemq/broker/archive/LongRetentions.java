@@ -46,6 +46,18 @@ public final class LongRetentions implements TopicCheck {
         }
     }
 
+    @Override
+    public void requireHarmless(TopicConfig present, TopicConfig wanted) {
+        String topic = wanted.topicName();
+        if (Retention.isLongerThan(wanted, ofLog())
+                && !Retention.of(present).equals(Retention.of(wanted))
+                && core.host().store().lightQueues().count(topic) > 0) {
+            throw RequestRefused.invalid(
+                    "topic '%s' would be kept for longer, but its light queues are not archived, so their readers still lose what is older than fileReservedTime; nothing was changed. To go on, use mqadmin updateTopic --dropUnconsumed, or dropUnconsumed=true in the console"
+                            .formatted(topic));
+        }
+    }
+
     /** Names the topics that lose messages early, since fileReservedTime was lowered or the archive taken away. */
     private String unkept() {
         List<String> topics =

@@ -66,7 +66,13 @@ public final class CopyJobFeature {
                         core.topics().system(),
                         pops::retryTopicForRedrive,
                         (group, topic) ->
-                                core.offsets().committed().topicsOf(group).contains(topic));
+                                core.offsets().committed().topicsOf(group).contains(topic),
+                        (group, topic) ->
+                                core.topics()
+                                        .light()
+                                        .queuesOf(topic, core.progress().topicsOf(group).stream())
+                                        .findAny()
+                                        .isPresent());
         Optional<CopyEngine> engine = host.onMaster(() -> engine(core, delays, targets));
         new RedriveFeature(core, engine, targets, letters);
 

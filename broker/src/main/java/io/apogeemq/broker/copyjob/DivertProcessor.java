@@ -16,8 +16,8 @@ import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.group.GroupKind;
 import io.apogeemq.common.group.GroupName;
-import io.apogeemq.common.group.KeyOrder;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
@@ -169,7 +169,7 @@ final class DivertProcessor implements RequestProcessor {
         }
         SubscriptionGroupConfig config = groups.configs().findOrNull(group);
         if (groups.locks().isLocked(group, order.topic())
-                || (config != null && (config.consumeMessageOrderly() || KeyOrder.isSet(config)))) {
+                || (config != null && GroupKind.of(config, order.topic()) != GroupKind.PLAIN)) {
             throw invalid(
                     "group '"
                             + group

@@ -10,9 +10,13 @@ import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.topic.LightTopics;
 import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.topic.LightQueueName;
+import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.store.MessageStore;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The progress of groups in light queues: the cursors of lite groups, and the offsets of all others. */
@@ -94,7 +98,7 @@ final class LightProgress implements Progress.Keeper {
     }
 
     private Stream<Progress.Place> offsets(String group, String topic) {
-        return queuesOf(topic, offsets.topicsOf(group).stream())
+        return topics.queuesOf(topic, offsets.topicsOf(group).stream())
                 .filter(queue -> readerOf(group, queue).isEmpty())
                 .map(
                         queue ->
@@ -104,10 +108,42 @@ final class LightProgress implements Progress.Keeper {
 
     /** Removes the offsets in the light queues of a topic. */
     List<StateEntry> removals(String topic) {
-        return queuesOf(topic, offsets.topics()).sorted().map(OffsetRow::removalOfTopic).toList();
+        return topics.queuesOf(topic, offsets.topics())
+                .sorted()
+                .map(OffsetRow::removalOfTopic)
+                .toList();
     }
 
-    private Stream<String> queuesOf(String topic, Stream<String> names) {
-        return names.filter(it -> !it.equals(topic) && topics.parentOf(it).equals(topic));
+    /** What groups have yet to consume behind their offsets in light queues. There may be a group for each device, so those count as one. */
+    Stream<Work> unconsumed() {
+        SortedMap<String, SortedMap<String, Long>> byGroup = new TreeMap<>();
+        for (String group : offsets.groups()) {
+            String name = LightQueueName.isLight(group) ? LightQueueName.PREFIX : group;
+            for (String queue : offsets.topicsOf(group)) {
+                if (topics.isLight(queue) && readerOf(group, queue).isEmpty()) {
+                    long from =
+                            Math.max(store.minOffset(queue, 0), offsets.committed(group, queue, 0));
+                    byGroup.computeIfAbsent(name, any -> new TreeMap<>())
+                            .merge(
+                                    topics.parentOf(queue),
+                                    Math.max(0, store.maxOffset(queue, 0) - from),
+                                    Long::sum);
+                }
+            }
+        }
+        List<Work> work = new ArrayList<>();
+        byGroup.forEach(
+                (group, counts) ->
+                        counts.forEach(
+                                (topic, count) ->
+                                        work.add(
+                                                Work.unconsumed(
+                                                        group,
+                                                        topic,
+                                                        count,
+                                                        "has "
+                                                                + count
+                                                                + " messages to consume in light queues"))));
+        return work.stream();
     }
 }

@@ -47,6 +47,7 @@ public final class LiteFeature {
         core.holds(table.name())
                 .work(scope -> Stream.of(queues(scope)))
                 .work(this::work)
+                .work(scope -> scope.isAll() ? progress.unconsumed() : Stream.empty())
                 .deletedWithTopic(progress::removals)
                 .deletedWithTopic(
                         topic ->
@@ -176,20 +177,15 @@ public final class LiteFeature {
     }
 
     private Work unconsumed(String group, String topic, int channels) {
-        String where = " lite topics of '" + topic + "'";
+
         Optional<LiteGroup> reader = progress.reading(group);
         if (reader.isEmpty() || !reader.get().knowsItsChannels()) {
-            return Work.of(
-                    Work.Fate.AWAITED,
-                    channels,
-                    "group '" + group + "' has yet to read the" + where);
+            return Work.unconsumed(group, topic, channels, "has yet to read the lite topics");
         }
         LiteGroup.Sums sums = reader.get().sums();
         long open = sums.end() - sums.committed();
-        return Work.of(
-                Work.Fate.AWAITED,
-                open,
-                "group '" + group + "' has " + open + " messages to consume in" + where);
+        return Work.unconsumed(
+                group, topic, open, "has " + open + " messages to consume in lite topics");
     }
 
     /** Copies enter light queues in another order and with other offsets, so the groups' offsets can't be translated. */

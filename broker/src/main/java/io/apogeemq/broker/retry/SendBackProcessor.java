@@ -22,6 +22,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -38,6 +39,7 @@ import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.file.MappedSlice;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -259,7 +261,7 @@ public final class SendBackProcessor implements RequestProcessor {
                             + id
                             + "', but another");
         }
-        if (!isConsumedBy(asked.group(), message.topic())) {
+        if (!isConsumedBy(asked.group(), message)) {
             throw refused(
                     "the message belongs to topic '"
                             + message.topic()
@@ -273,13 +275,24 @@ public final class SendBackProcessor implements RequestProcessor {
         return id.toUpperCase(Locale.ROOT).endsWith(String.format("%016X", offset));
     }
 
-    private boolean isConsumedBy(String group, String topic) {
+    /** From its topic, or from one of its light queues. */
+    private boolean isConsumedBy(String group, SourceRecord message) {
+        String lightQueues = message.property(PropertyKeys.INNER_MULTI_DISPATCH);
+        return TopicName.isSendable(message.topic())
+                && (readsAny(group, List.of(message.topic()))
+                        || readsAny(
+                                group,
+                                Stream.of(lightQueues.split(",", -1))
+                                        .filter(LightQueueName::isLight)
+                                        .toList()));
+    }
+
+    private boolean readsAny(String group, List<String> names) {
         ConsumerGroup members = consumers.find(group);
-        return TopicName.isSendable(topic)
-                && (members.subscriptions().isEmpty()
-                        || members.subscriptionOrNull(topic) != null
-                        || topic.equals(GroupName.retryTopic(group))
-                        || offsets.topicsOf(group).contains(topic));
+        return members.subscriptions().isEmpty()
+                || names.stream().anyMatch(it -> members.subscriptionOrNull(it) != null)
+                || names.contains(GroupName.retryTopic(group))
+                || !Collections.disjoint(offsets.topicsOf(group), names);
     }
 
     /**

@@ -111,7 +111,7 @@ public final class SendFeature {
                         host.store(),
                         () -> topics.configs().table().topics().values(),
                         needs.transactions::isCommitted,
-                        Deduplicator.maxKeysFor(Runtime.getRuntime().maxMemory()),
+                        Deduplicator.maxKeysFor(host.machine().heapBytes()),
                         host.machine().workers("dedup", 1, Deduplicator.MAX_WAITING_REQUESTS),
                         host.clock());
         host.onStop("de-duplication", deduplicator);

@@ -6,6 +6,7 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.store.LightQueueStore;
 import io.apogeemq.store.light.LightQueueState;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Shows light queues to consumers as topics with one queue. They have no settings and no route. Rights,
@@ -40,6 +41,11 @@ public final class LightTopics {
                 .map(LightQueueState::parent)
                 .orElseGet(
                         () -> topics.find(name).isPresent() ? name : LightQueueName.parentIn(name));
+    }
+
+    /** Those of some names that are light queues of a topic. */
+    public Stream<String> queuesOf(String topic, Stream<String> names) {
+        return names.filter(it -> !it.equals(topic) && parentOf(it).equals(topic));
     }
 
     /** The settings of a topic, or those that a light queue seems to have. Hot. */

@@ -19,6 +19,9 @@ public record TopicPair(TopicKind first, TopicKind second, String reason) {
                             DEDUPLICATED,
                             PACKED,
                             "a batch is stored as it came, so its repeats can't be left out"),
+                    new TopicPair(
+                            DEDUPLICATED, INTERNAL, "a message returns to it under the same id"),
+                    new TopicPair(LITE, INTERNAL, "its messages enter no channels"),
                     new TopicPair(OWN_RETENTION, INTERNAL, "it is kept for fileReservedTime"),
                     new TopicPair(ARCHIVED, LITE, "its channels are not archived"));
 

@@ -54,6 +54,13 @@ public enum TopicType {
                 : Optional.empty();
     }
 
+    /** Why a key of such a topic can't change its broker in order; empty if it can. */
+    public Optional<String> whyOrderEndsAtBroker() {
+        return this == LITE
+                ? Optional.of("each broker orders only its own part of a lite topic")
+                : Optional.empty();
+    }
+
     /** What its messages lose in a topic of another type; empty if nothing. */
     public Optional<String> lostElsewhere() {
         return switch (this) {

@@ -31,14 +31,16 @@ final class Scenario {
     private final Reader reader;
     private final Administrator administrator;
     private final List<Poppers> poppers;
+    private final DrawnKinds kinds;
     private long expiredBelow; // queue offset
 
     private Scenario(Timeline time) {
         this.time = time;
         this.network = new Network(time);
         this.layout = Layout.draw(time);
+        this.kinds = new DrawnKinds(time.seed(), layout);
         for (int number = 1; number <= layout.brokers(); number++) {
-            brokers.add(new BrokerHost(time, network, layout, number));
+            brokers.add(new BrokerHost(time, network, layout, number, kinds.brokerSettings()));
         }
         this.promises = new Promises(time, layout, brokers);
         this.controllers =
@@ -86,6 +88,7 @@ final class Scenario {
                     e.getCause());
         } finally {
             output.close();
+            scenario.kinds.close();
         }
     }
 
@@ -107,6 +110,7 @@ final class Scenario {
             time.sleep(Timeline.SECOND);
         }
 
+        List<PairedClients> paired = startDrawnKinds();
         Optional<StaleStores> stale =
                 layout.hasStorageFaults()
                         ? Optional.of(
@@ -120,6 +124,8 @@ final class Scenario {
         log.info("the faults are over");
         long healedAt = time.now();
         await(() -> outage(healedAt));
+        paired.forEach(PairedClients::stop);
+        paired.forEach(it -> await(it::difference));
         if (!poppers.isEmpty()) { // a store may be wiped next
             expiredBelow = brokers.stream().mapToLong(operator::queueStart).max().orElseThrow();
         }
@@ -136,6 +142,17 @@ final class Scenario {
         await(this::difference);
         await(administrator::difference);
         promises.checkAll();
+    }
+
+    private List<PairedClients> startDrawnKinds() {
+        List<PairedClients> paired =
+                kinds.pairings().map(it -> new PairedClients(time, network, promises, it)).toList();
+        if (!paired.isEmpty()) {
+            await(() -> outage(0));
+            paired.forEach(PairedClients::start);
+            time.sleep(2 * Timeline.SECOND); // until their settings are on every disk
+        }
+        return paired;
     }
 
     private void awaitAllPopped(Poppers group) {

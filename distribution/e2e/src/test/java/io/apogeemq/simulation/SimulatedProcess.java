@@ -168,6 +168,12 @@ final class SimulatedProcess implements Machine, Clock {
         return watch;
     }
 
+    /** Many processes share the real heap, and the timeline still refers to killed ones. */
+    @Override
+    public long heapBytes() {
+        return 16 << 20;
+    }
+
     @Override
     public MemoryBudget budget() {
         return budget;

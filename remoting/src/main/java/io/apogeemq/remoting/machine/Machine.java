@@ -54,6 +54,11 @@ public interface Machine extends Loops {
     /** What peers may make this process keep. */
     MemoryBudget budget();
 
+    /** The heap by which tables of a fixed size are sized. */
+    default long heapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
     /** What this process notices about itself. */
     ProcessWatch watch();
 

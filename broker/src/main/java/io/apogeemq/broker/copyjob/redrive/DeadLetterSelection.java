@@ -51,6 +51,11 @@ public final class DeadLetterSelection implements Selection {
             problem =
                     targets.doubt(order.group(), DeadLetterFilter.originTopic(letter.properties()));
         }
+        if (problem.isEmpty()
+                && target.equals(GroupName.retryTopic(order.group()))
+                && wasPopped(letter)) {
+            problem = targets.problemOfPopped(order.group(), origin(letter));
+        }
         if (!problem.isEmpty()) {
             return new Impossible(problem);
         }
@@ -89,12 +94,13 @@ public final class DeadLetterSelection implements Selection {
 
     private String target(SourceRecord letter) {
         if (!order.dryRun() && order.target().equals(GroupName.retryTopic(order.group()))) {
-            return targets.retryTopic(
-                    order.group(),
-                    origin(letter),
-                    !letter.property(PropertyKeys.FIRST_POP_TIME).isEmpty());
+            return targets.retryTopic(order.group(), origin(letter), wasPopped(letter));
         }
         return order.target().isEmpty() ? origin(letter) : order.target();
+    }
+
+    private static boolean wasPopped(SourceRecord letter) {
+        return !letter.property(PropertyKeys.FIRST_POP_TIME).isEmpty();
     }
 
     /** A dead letter that had no room for the name of its topic is a copy of a message there. */

@@ -29,13 +29,19 @@ public final class RedriveTargets {
     private final PopRetries popRetries;
     private final SystemTopics systemTopics;
     private final BiPredicate<String, String> hasOffsets;
+    private final BiPredicate<String, String> readsLightQueues;
 
-    /** @param hasOffsets whether a group has offsets in a topic */
+    /**
+     * @param hasOffsets whether a group has offsets in a topic
+     * @param readsLightQueues whether it has some in the light queues of a topic
+     */
     public RedriveTargets(
             TopicConfigs topics,
             SystemTopics systemTopics,
             PopRetries popRetries,
-            BiPredicate<String, String> hasOffsets) {
+            BiPredicate<String, String> hasOffsets,
+            BiPredicate<String, String> readsLightQueues) {
+        this.readsLightQueues = readsLightQueues;
         this.hasOffsets = hasOffsets;
         this.popRetries = popRetries;
         this.topics = topics;
@@ -44,7 +50,23 @@ public final class RedriveTargets {
 
     /** Where a dead letter goes that is sent back to its group. */
     String retryTopic(String group, String origin, boolean wasPopped) {
-        return popRetries.topicFor(group, origin, wasPopped).orElse(GroupName.retryTopic(group));
+        return popRetries
+                .topicFor(group, origin, wasPopped && !readsOnlyLightQueues(group, origin))
+                .orElse(GroupName.retryTopic(group));
+    }
+
+    /** Why a group would never get a letter that it has popped, if that is sent back to it; empty if it would. */
+    String problemOfPopped(String group, String origin) {
+        return readsOnlyLightQueues(group, origin)
+                        && !hasOffsets.test(group, GroupName.retryTopic(group))
+                ? "group '"
+                        + group
+                        + "' pops light queues, and has no retry topic: redrive with --toOrigin"
+                : "";
+    }
+
+    private boolean readsOnlyLightQueues(String group, String topic) {
+        return !hasOffsets.test(group, topic) && readsLightQueues.test(group, topic);
     }
 
     /**

@@ -42,6 +42,7 @@ public final class EngineFixture {
                         topics,
                         new SystemTopics(broker.identity(), broker.topics()),
                         (group, origin, wasPopped) -> Optional.empty(),
+                        (group, topic) -> false,
                         (group, topic) -> false);
         var parts =
                 new CopyEngine.Parts(

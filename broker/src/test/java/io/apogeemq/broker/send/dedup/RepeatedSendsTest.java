@@ -15,6 +15,9 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.flow.FlowCalls;
 import io.apogeemq.common.message.MessageId;
+import io.apogeemq.common.topic.Deduplication;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
@@ -33,6 +36,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -197,7 +201,16 @@ class RepeatedSendsTest {
 
     @Test
     void retryTopicsStoreEverySend() {
-        receipt(setTopic(broker, "%RETRY%CG", "+dedup.window=10m"));
+        receipt(setTopic(broker, "%RETRY%CG", ""));
+        var ofEarlierRelease =
+                TopicConfig.of("%RETRY%CG", 1, 1, QueuePermission.READ_WRITE)
+                        .withAttributes(Map.of(Deduplication.WINDOW, "10m"));
+
+        assertTrue(
+                setTopic(broker, "%RETRY%CG", "+dedup.window=10m")
+                        .remark()
+                        .contains("under the same id"));
+        assertEquals(Optional.empty(), Deduplication.of(ofEarlierRelease));
 
         assertAllStored("%RETRY%CG", "UNIQ_KEY=a RETRY_TOPIC=T", "UNIQ_KEY=a RETRY_TOPIC=T");
     }

@@ -167,7 +167,10 @@ final class Drain implements Operation {
     private Remaining pendingWork() {
         // What fills queues comes first, so that whatever ends meanwhile is counted in those.
         List<Remaining> parts = new ArrayList<>(otherPlans());
-        parts.add(brokers.awaited(drained, ""));
+        parts.add(
+                Remaining.ofWork(
+                        brokers.work(drained, "", Work.Fate.AWAITED).stream()
+                                .filter(it -> !isIgnored(it))));
         parts.add(history(session, drained));
         Set<String> ignored = session.names("ignoreTopic");
         brokers.work(drained, "", Work.Fate.CARRIED).forEach(it -> ignored.add(it.topic()));
@@ -183,6 +186,12 @@ final class Drain implements Operation {
             topics.forEach(work -> parts.add(unread(work, admin.topics().groups(work.topic()))));
         }
         return Remaining.of(parts);
+    }
+
+    private boolean isIgnored(Work work) {
+        return !work.group().isEmpty()
+                && (session.names("ignoreGroup").contains(work.group())
+                        || session.names("ignoreTopic").contains(work.topic()));
     }
 
     /** The messages with a long retention, which nobody can read once the broker has stopped. */

@@ -125,6 +125,11 @@ record ExpansionGoal(
                     "with --keepOrder only one broker may get queues: '%s', or a new one whose name sorts behind it; name it with -b"
                             .formatted(last));
         }
+        Optional<String> obstacle =
+                brokers.topic(last, topic).config().type().whyOrderEndsAtBroker();
+        if (obstacle.isPresent() && !present.keySet().equals(changes.keySet())) {
+            throw refused("--keepOrder works only within one broker, since " + obstacle.get());
+        }
         int old = present.values().stream().mapToInt(Queues::write).sum();
         QueueChange change = changes.get(changes.firstKey());
         int kept = change.before().writable();

@@ -3,8 +3,10 @@ package io.apogeemq.admin.growth;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
+import io.apogeemq.remoting.protocol.growth.GroupOffsets;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.growth.SettingScope;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Gives a broker what others hold for a topic: its settings, and the messages that go with it. Each
@@ -83,12 +86,20 @@ record Handover(Session session, String target) {
         Brokers brokers = session.brokers();
         String topic = work.topic();
         if (copying.find().isEmpty()) {
-            settings(topic, List.of(work.group()), List.of(source));
+            // Other groups may consume a group's dead letters, but not its retries.
+            List<String> readers =
+                    brokers.topic(source, topic).groups().stream()
+                            .filter(GroupOffsets::hasAny)
+                            .map(GroupOffsets::group)
+                            .filter(it -> it.equals(work.group()) || TopicName.isDeadLetter(topic))
+                            .toList();
+            settings(
+                    topic,
+                    Stream.concat(Stream.of(work.group()), readers.stream()).toList(),
+                    List.of(source));
             work.needs().forEach(needed -> create(source, needed));
             create(source, topic);
-            if (brokers.topic(source, topic).offsetsOf(work.group()).hasAny()) {
-                claim(brokers.topic(target, topic), work.group());
-            }
+            readers.forEach(group -> claim(brokers.topic(target, topic), group));
         }
         Consumer<List<CopyRange>> start =
                 ranges ->
@@ -116,11 +127,16 @@ record Handover(Session session, String target) {
     private void claim(TopicWork atTarget, String group) {
         if (!atTarget.offsetsOf(group).hasAny()) {
             Cluster cluster = session.brokers().admin().cluster();
-            long begin = atTarget.begins().get(0);
+            List<Long> begins = atTarget.begins();
             session.brokers()
                     .tell(
                             target,
-                            it -> cluster.contents(it).commit(group, atTarget.topic(), 0, begin));
+                            address -> {
+                                for (int id = 0; id < begins.size(); id++) {
+                                    cluster.contents(address)
+                                            .commit(group, atTarget.topic(), id, begins.get(id));
+                                }
+                            });
         }
     }
 }

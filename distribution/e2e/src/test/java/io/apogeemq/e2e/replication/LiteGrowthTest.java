@@ -80,6 +80,15 @@ class LiteGrowthTest extends TwoBrokerFixture {
     }
 
     @Test
+    void aDrainLeavesOutALiteGroupThatIsIgnored() {
+        send("a", "a");
+
+        cluster.run(
+                line -> assertTrue(!line.contains("group 'L'"), line),
+                "brokerDrain -b a --to b --ignoreGroup L");
+    }
+
+    @Test
     void whatWouldMissTheChannelsIsRefused() {
         send("a", "a");
 

@@ -50,6 +50,12 @@ public record Work(
         return new Work(fate, count, words, "", "", List.of(), List.of());
     }
 
+    /** Messages that a group must consume here, unless the operator ignores the group or their topic. */
+    public static Work unconsumed(String group, String topic, long count, String what) {
+        String words = "group '%s' %s of '%s'".formatted(group, what, topic);
+        return new Work(Fate.AWAITED, count, words, topic, group, List.of(), List.of());
+    }
+
     public static Work inHand(String group, String words) {
         return new Work(Fate.IN_HAND, 1, words, "", group, List.of(), List.of());
     }

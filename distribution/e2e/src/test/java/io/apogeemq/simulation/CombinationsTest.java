@@ -1,0 +1,80 @@
+package io.apogeemq.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.common.group.GroupKind;
+import io.apogeemq.common.topic.TopicKind;
+import io.apogeemq.e2e.Nightly;
+import io.apogeemq.e2e.Quick;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Plays each cell of the manual's table of combinations. {@code -Dcell=MOVE/PACKED-POP} plays one, with all commands and logs.
+ * The nightly profile adds the topics that are of two kinds.
+ */
+class CombinationsTest {
+    private static final String ONLY = System.getProperty("cell", "");
+
+    @Quick
+    @Test
+    void everyCellIsDecided() throws IOException {
+        var decisions = new Decisions();
+        Set<GroupKind> tried = EnumSet.noneOf(GroupKind.class);
+        for (List<TopicKind> kinds : Pairing.singleKinds()) {
+            for (Pairing pairing : Pairing.allOf(kinds)) {
+                tried.add(
+                        GroupKind.of(pairing.consumption().settings("group", "topic", 1), "topic"));
+                Stream.of(Operation.values()).forEach(it -> decisions.refusals(it, pairing));
+            }
+        }
+        assertEquals(EnumSet.allOf(GroupKind.class), tried, "each needs a Consumption");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void keepsAllMessagesAndTheirOrderOrIsRefused(Operation operation) throws IOException {
+        var decisions = new Decisions();
+        List<List<TopicKind>> topics = new ArrayList<>(Pairing.singleKinds());
+        if (Nightly.IS_ON || !ONLY.isEmpty()) {
+            topics.addAll(Pairing.doubleKinds());
+        }
+        List<Pairing> cells =
+                topics.stream()
+                        .flatMap(it -> Pairing.allOf(it).stream())
+                        .filter(it -> ONLY.isEmpty() || (operation + "/" + it).matches(ONLY))
+                        .toList();
+
+        // A drain that waits for one group would hide that it overlooks another.
+        Function<Pairing, Object> cluster = it -> operation == Operation.DRAIN ? it : it.kinds();
+        List<String> faults =
+                cells.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        cluster, LinkedHashMap::new, Collectors.toList()))
+                        .values()
+                        .stream()
+                        .flatMap(
+                                it ->
+                                        TrialCluster.play(
+                                                operation, it, decisions, cells.size() == 1)
+                                                .stream())
+                        .toList();
+
+        long refused =
+                cells.stream().filter(it -> !decisions.refusals(operation, it).isEmpty()).count();
+        System.out.println(operation + " cells=" + cells.size() + " refused=" + refused);
+        assertTrue(faults.isEmpty(), () -> "replay one with -Dcell=\n" + String.join("\n", faults));
+    }
+}
