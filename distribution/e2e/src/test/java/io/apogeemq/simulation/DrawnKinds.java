@@ -20,10 +20,9 @@ final class DrawnKinds implements AutoCloseable {
     private final Path archive;
 
     /** Draws from a source of its own, so the other seeds play what they would without it. */
-    DrawnKinds(long seed, Layout layout) {
+    DrawnKinds(long seed, boolean drawsAny) {
         var random = new SplittableRandom(~seed);
-        // With storage faults, messages and retries may expire at once.
-        while (seed % 5 == 0 && !layout.hasStorageFaults() && pairings.size() < PAIRINGS) {
+        while (drawsAny && pairings.size() < PAIRINGS) {
             List<List<TopicKind>> topics =
                     random.nextBoolean() ? Pairing.singleKinds() : Pairing.doubleKinds();
             List<Pairing> possible = Pairing.allOf(topics.get(random.nextInt(topics.size())));

@@ -34,11 +34,11 @@ final class Scenario {
     private final DrawnKinds kinds;
     private long expiredBelow; // queue offset
 
-    private Scenario(Timeline time) {
+    private Scenario(Timeline time, boolean drawsKinds) {
         this.time = time;
         this.network = new Network(time);
         this.layout = Layout.draw(time);
-        this.kinds = new DrawnKinds(time.seed(), layout);
+        this.kinds = new DrawnKinds(time.seed(), drawsKinds && !layout.hasStorageFaults());
         for (int number = 1; number <= layout.brokers(); number++) {
             brokers.add(new BrokerHost(time, network, layout, number, kinds.brokerSettings()));
         }
@@ -72,9 +72,18 @@ final class Scenario {
      * @param isPrinted whether the logs of all servers are, with simulated times
      */
     static long play(long seed, boolean isPrinted) {
+        return play(seed, isPrinted, false);
+    }
+
+    /** The same, but some seeds add {@link DrawnKinds}. None with storage faults does, since retries may expire at once there. */
+    static long playWithKinds(long seed, boolean isPrinted) {
+        return play(seed, isPrinted, seed % 5 == 0);
+    }
+
+    private static long play(long seed, boolean isPrinted, boolean drawsKinds) {
         Timeline time = new Timeline(seed);
         SimulationLog output = new SimulationLog(time, isPrinted);
-        Scenario scenario = new Scenario(time);
+        Scenario scenario = new Scenario(time, drawsKinds);
         try {
             time.run(scenario::run);
             return time.fingerprint();

@@ -19,14 +19,14 @@ class SimulationTest {
     @Quick
     @Test
     void theFirstSeedsBreakNoPromise() {
-        LongStream.rangeClosed(1, FIRST_SEEDS).forEach(seed -> Scenario.play(seed, false));
+        LongStream.rangeClosed(1, FIRST_SEEDS).forEach(seed -> Scenario.playWithKinds(seed, false));
     }
 
     @Test
     void aClusterKeepsItsPromisesAndRecovers() {
         Long replayed = Long.getLong("crash.seed");
         if (replayed != null) {
-            Scenario.play(replayed, true);
+            Scenario.playWithKinds(replayed, true);
             return;
         }
         SeedRuns.playAfter(
@@ -34,7 +34,7 @@ class SimulationTest {
                 "clusters",
                 SEEDS,
                 seed -> {
-                    Scenario.play(seed, false);
+                    Scenario.playWithKinds(seed, false);
                     return 1;
                 });
     }
@@ -42,7 +42,10 @@ class SimulationTest {
     @Test
     void aSeedAlwaysHasTheSameHistory() {
         for (long seed = 1; seed <= (Nightly.IS_ON ? 20 : 2); seed++) {
-            assertEquals(Scenario.play(seed, false), Scenario.play(seed, false), "seed " + seed);
+            assertEquals(
+                    Scenario.playWithKinds(seed, false),
+                    Scenario.playWithKinds(seed, false),
+                    "seed " + seed);
         }
     }
 }
