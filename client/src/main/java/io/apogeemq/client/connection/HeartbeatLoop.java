@@ -84,6 +84,11 @@ public final class HeartbeatLoop {
         return beat(targets);
     }
 
+    /** As {@link #beatNow()}, but only to brokers with these addresses. */
+    public CompletableFuture<Integer> beatNow(Set<String> addresses) {
+        return beat(targets().stream().filter(addresses::contains).toList());
+    }
+
     /** Why a broker has refused the latest heartbeat, or a consumer in it. */
     public Optional<BrokerRefusedException> refusalOf(String address) {
         return Optional.ofNullable(refusals.get(address));

@@ -1,6 +1,8 @@
 package io.apogeemq.client.producer;
 
 import io.apogeemq.common.message.Message;
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
@@ -24,10 +26,12 @@ final class PendingSend extends CompletableFuture<SendReceipt> {
     private final int sysFlag;
     private final int plainBytes;
     private final boolean fitsIntoBatch;
+    private final long beganNanos;
     private final long timeoutNanos;
-    private final long deadlineNanos;
+    private long deadlineNanos; // guarded by the lock of its line until it leaves
     private OutgoingMessage batch; // of the application; null: one message
     private boolean isOneway;
+    private boolean isAwaited;
     private volatile int settled; // 1: yes
 
     /**
@@ -46,6 +50,7 @@ final class PendingSend extends CompletableFuture<SendReceipt> {
         this.sysFlag = sysFlag;
         this.plainBytes = message.body().length;
         this.fitsIntoBatch = MessageChecks.fitsIntoBatch(message);
+        this.beganNanos = beganNanos;
         this.timeoutNanos = timeoutNanos;
         this.deadlineNanos = beganNanos + timeoutNanos;
     }
@@ -69,6 +74,32 @@ final class PendingSend extends CompletableFuture<SendReceipt> {
 
     boolean isOneway() {
         return isOneway;
+    }
+
+    /** Notes that its thread sends nothing more until it completes. Call before it is shared. */
+    void markAwaited() {
+        isAwaited = true;
+    }
+
+    /** Whether later messages gain an order or a batch by waiting for its answer. */
+    boolean holdsLine() {
+        return !isAwaited || fitsIntoBatch();
+    }
+
+    /** Whether its place in a line means nothing: it enters its queue later, or is a request. */
+    boolean mayOvertake() {
+        MessageProperties properties = message.properties();
+        return !fitsIntoBatch
+                && (properties.has(PropertyKeys.TRANSACTION_PREPARED)
+                        || properties.has(PropertyKeys.REPLY_TO_CLIENT)
+                        || MessageChecks.isDelayed(properties));
+    }
+
+    /** Lets its timeout begin no earlier than this, unless a thread waits for it. */
+    void restartTimeout(long nanos) {
+        if (!isAwaited && nanos + timeoutNanos - deadlineNanos > 0) {
+            deadlineNanos = nanos + timeoutNanos;
+        }
     }
 
     /** Whether it may share its request with others. */
@@ -100,6 +131,10 @@ final class PendingSend extends CompletableFuture<SendReceipt> {
 
     int sysFlag() {
         return sysFlag;
+    }
+
+    long beganNanos() {
+        return beganNanos;
     }
 
     long timeoutNanos() {

@@ -67,6 +67,9 @@ import org.slf4j.LoggerFactory;
  * message whose send fails is left out: for strict order, wait for each receipt. Requests may overtake,
  * and a delayed or transactional message enters its queue when it is due or committed.
  *
+ * <p>Ordered messages that can't be batched take a round trip each. Whenever one is stored, the timeout
+ * starts again for the asynchronous and one-way sends behind it, and for {@link #close}.
+ *
  * <p><b>Slow brokers</b> are avoided for some seconds if there are others; disable {@link
  * Builder#avoidSlowBrokers} if an even load matters more than latency.
  *
@@ -164,10 +167,8 @@ public final class Producer implements AutoCloseable {
         Duration timeout = timeout(options);
         long began = connections.clock().nanoTime();
         awaitRoom(message.topic(), message.body().length, timeout);
-        return await(
-                sender.start(message, options, began),
-                "send to topic '" + message.topic() + "'",
-                timeout);
+        return startAndWait(
+                sender.prepare(message, options, began), QueueChoice.of(message, options), timeout);
     }
 
     /**
@@ -192,11 +193,18 @@ public final class Producer implements AutoCloseable {
         Duration timeout = timeout(options);
         long began = connections.clock().nanoTime();
         awaitRoom(message.topic(), message.bodyBytes(), timeout);
+        return startAndWait(
+                new PendingSend(message, began, timeout.toNanos()),
+                QueueChoice.of(batch, options),
+                timeout);
+    }
+
+    private SendReceipt startAndWait(
+            PendingSend send, Optional<QueueChoice> choice, Duration timeout) {
+        send.markAwaited();
         return await(
-                sender.start(
-                        new PendingSend(message, began, timeout.toNanos()),
-                        QueueChoice.of(batch, options)),
-                "send to topic '" + message.topic() + "'",
+                sender.start(send, choice),
+                "send to topic '" + send.message().topic() + "'",
                 timeout);
     }
 
@@ -332,7 +340,7 @@ public final class Producer implements AutoCloseable {
 
     /**
      * Sends what lingers, and waits until every earlier send has succeeded or failed. Its future tells which.
-     * Sends that begin meanwhile are not awaited.
+     * Brokers that respond have then read the one-way messages too. Sends that begin meanwhile are not awaited.
      */
     public void flush() {
         requireMayWait("flush");
@@ -424,8 +432,7 @@ public final class Producer implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        sender.hurry();
-        if (!sender.budget().awaitEmpty(config.sendTimeout().toMillis())) {
+        if (!sender.drain()) {
             log.warn("producer closed while sends were unanswered group={}", config.group());
         }
         sender.close(); // with its trace, which needs the connections

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
     private static final Logger log = LoggerFactory.getLogger(SendAttempt.class);
     private static final long PAUSE_MILLIS = 50;
-    private static final Duration STALE_ROUTE = Duration.ofSeconds(1);
+    static final Duration STALE_ROUTE = Duration.ofSeconds(1);
     private static final long STAYING_PAUSE_MILLIS = 200;
     private static final Duration STALE_ROUTE_WHILE_STAYING = Duration.ofMillis(200);
     private static final int MAX_LISTED_FAILURES = 20;
@@ -151,7 +151,7 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
             triedNanos = sender.clock().nanoTime();
             tries += isStaying ? 0 : 1;
             if (address.isEmpty()) {
-                goOn(Sender.noMaster(queue), true);
+                goOn(sender.noMaster(queue), true);
                 return;
             }
             sender.call(address, request(), attemptTime(route)).whenComplete(this);

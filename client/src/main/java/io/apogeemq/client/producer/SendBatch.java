@@ -53,10 +53,22 @@ final class SendBatch {
         }
         OutgoingMessage.encode(send, encoder);
         sends.add(send);
+        noteDeadline(send);
+        return true;
+    }
+
+    /** See {@link PendingSend#restartTimeout}. */
+    void restartTimeouts(long nanos) {
+        for (PendingSend send : sends) {
+            send.restartTimeout(nanos);
+            noteDeadline(send);
+        }
+    }
+
+    private void noteDeadline(PendingSend send) {
         if (send.deadlineNanos() - latest.deadlineNanos() > 0) {
             latest = send;
         }
-        return true;
     }
 
     private boolean hasRoomFor(PendingSend send) {

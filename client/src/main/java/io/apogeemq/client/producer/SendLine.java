@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * no selected queue      one for each broker,       of a broker with few requests under way,
  *                        and all full batches       see {@link QueueSpread}
  * </pre>
+ *
+ * <p>Messages that can't be batched take a round trip each, so a burst of them outlasts any timeout though
+ * the broker is well. Each one that is stored restarts the timeouts of those that wait.
  *
  * <p>If a broker refuses a batch, its halves follow, so that in the end only the message that was
  * the reason fails.
@@ -61,6 +65,7 @@ final class SendLine {
     private int expectedBytes = FIRST_EXPECTED_BYTES; // guarded by lock; of the next batch
     private long expiryNanos; // guarded by lock; when expire() runs next
     private boolean willExpire; // guarded by lock; whether it will
+    private OptionalLong restartNanos = OptionalLong.empty(); // guarded by lock; of timeouts
     private volatile Throwable refusal; // of the last batch that was split; null after a success
     private SendBatch lingering; // guarded by lock; the last batch that got a timer
 
@@ -162,7 +167,10 @@ final class SendLine {
             if (batch != null) {
                 batch.setQueue(selected.isPresent() ? selected.get() : nextQueue(batch));
                 expectedBytes = Math.max(FIRST_EXPECTED_BYTES, batch.bytes() + batch.bytes() / 4);
-                underWay.add(batch);
+                restartNanos.ifPresent(batch::restartTimeouts);
+                if (batch.first().holdsLine()) {
+                    underWay.add(batch);
+                }
                 unfinished.add(batch);
                 return batch;
             }
@@ -184,9 +192,7 @@ final class SendLine {
         if (lingerNanos == 0 || batch.isClosed() || sender.isHurried()) {
             return false;
         }
-        PendingSend first = batch.first();
-        long openedNanos = first.deadlineNanos() - first.timeoutNanos();
-        long left = openedNanos + lingerNanos - sender.clock().nanoTime();
+        long left = batch.first().beganNanos() + lingerNanos - sender.clock().nanoTime();
         if (left > 0 && lingering != batch) {
             lingering = batch;
             sender.timer().after(Duration.ofNanos(left), this::proceed);
@@ -258,10 +264,14 @@ final class SendLine {
         boolean isSplit = false;
         lock.lock();
         try {
-            underWay.remove(batch);
+            boolean heldLine = underWay.remove(batch);
             if (failure == null) {
                 refusal = null;
                 batch.stored(limit);
+                if (heldLine && !batch.first().fitsIntoBatch()) {
+                    restartNanos = OptionalLong.of(sender.clock().nanoTime());
+                    sender.noteRestart();
+                }
             } else if (batch.sends().size() > 1
                     && mayConcernOneMessage(failure)
                     && batch.latest().deadlineNanos() - sender.clock().nanoTime() > 0) {
@@ -358,6 +368,7 @@ final class SendLine {
             willExpire = false;
             long next = Long.MAX_VALUE; // nanoseconds from now
             for (SendBatch batch : waiting) {
+                restartNanos.ifPresent(batch::restartTimeouts);
                 next = Math.min(next, expire(batch.sends(), now, late));
             }
             for (SendBatch batch : underWay) {

@@ -4,7 +4,6 @@ import io.apogeemq.client.connection.Registration;
 import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.client.error.TimedOutException;
-import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.MessageQueue;
 import java.time.Duration;
 import java.util.List;
@@ -133,8 +132,8 @@ final class SendLines {
             return;
         }
         SendLine line = lineOf(queue, choice.get().lane());
-        if (send.message().properties().has(PropertyKeys.TRANSACTION_PREPARED)) {
-            line.pass(send); // its commit gives it a place
+        if (send.mayOvertake()) {
+            line.pass(send);
         } else {
             line.add(send);
         }

@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -41,6 +43,8 @@ final class Sender {
     private final InFlightBudget budget;
     private final Optional<TraceWriter> trace;
     private final AtomicInteger hurrying = new AtomicInteger(); // flushes, and the close
+    private final AtomicBoolean hasRestartedTimeouts = new AtomicBoolean();
+    private final Set<String> onewayAddresses = ConcurrentHashMap.newKeySet();
     private volatile boolean closed; // written by close
 
     Sender(ClientConnections connections, ProducerConfig config, UniqueKeys uniqueKeys) {
@@ -159,10 +163,13 @@ final class Sender {
                                                 topic, "no broker takes messages now"));
         MessageQueue queue = chosen.orElseGet(() -> rotation.take(route.publishQueues(), ""));
         String address = route.masterAddress(queue.brokerName()).orElseThrow(() -> noMaster(queue));
+        onewayAddresses.add(address);
         connections.oneway(address, message.request(group(), queue, clock().millis()));
     }
 
-    static NoRouteException noMaster(MessageQueue queue) {
+    /** Also looks for the next master, since the messages of a chosen queue can go nowhere else. */
+    NoRouteException noMaster(MessageQueue queue) {
+        routes().refreshIfOlderThan(queue.topic(), SendAttempt.STALE_ROUTE);
         return NoRouteException.noUsableBroker(
                 queue.topic(), "broker '" + queue.brokerName() + "' has no master address now");
     }
@@ -174,7 +181,30 @@ final class Sender {
         lines.values().forEach(it -> it.collect(open));
         return CompletableFuture.allOf(open.toArray(PendingSend[]::new))
                 .exceptionally(toldBySends -> null)
-                .thenRun(hurrying::decrementAndGet);
+                .thenRun(hurrying::decrementAndGet)
+                .thenCompose(done -> onewaysRead());
+    }
+
+    /** Waits for all sends, for as long as their timeouts restart. Returns false if some are left. */
+    boolean drain() {
+        hurry();
+        hasRestartedTimeouts.set(false);
+        while (!budget.awaitEmpty(config.sendTimeout().toMillis())) {
+            if (!hasRestartedTimeouts.getAndSet(false)) {
+                return false;
+            }
+        }
+        onewaysRead().join(); // heartbeats have a timeout, and never fail
+        return true;
+    }
+
+    void noteRestart() {
+        hasRestartedTimeouts.set(true);
+    }
+
+    /** A broker that answers a heartbeat has read what came before it. */
+    private CompletableFuture<Void> onewaysRead() {
+        return connections.heartbeats().beatNow(onewayAddresses).thenAccept(accepted -> {});
     }
 
     /** Whether a message was sent to this topic before. */
@@ -242,7 +272,7 @@ final class Sender {
     }
 
     /** Lets messages leave that linger. */
-    void hurry() {
+    private void hurry() {
         hurrying.incrementAndGet();
         lines.values().forEach(SendLines::proceed);
     }

@@ -98,7 +98,7 @@ class SendOrderTest {
         long seed = Long.getLong("seed", System.nanoTime());
         System.out.println("seed " + seed);
         var random = new Random(seed);
-        List<String> kinds = List.of("plain", "lite", "group", "priority", "delay");
+        List<String> kinds = List.of("plain", "lite", "group", "priority");
         var options = SendOptions.DEFAULT.withSelector(QueueSelector.byKey("a"));
         broker.next(FakeBroker.refuse(ResponseCode.SYSTEM_BUSY, "busy"));
         try (Producer producer = builder.build()) {
