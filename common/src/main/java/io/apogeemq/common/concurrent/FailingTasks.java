@@ -150,8 +150,8 @@ public final class FailingTasks {
         long now = clock.nanoTime();
         failures.forEach(
                 (task, known) -> {
-                    if (!known.isOver(now)
-                            && (ended.contains(task) || known.hasLasted(time, now))) {
+                    if (ended.contains(task)
+                            || (!known.isOver(now) && known.hasLasted(time, now))) {
                         all.put(task, known.text());
                     }
                 });

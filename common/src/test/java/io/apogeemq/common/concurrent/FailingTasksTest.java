@@ -47,6 +47,17 @@ class FailingTasksTest {
     }
 
     @Test
+    void keepsAnEndedThreadWhenATaskOfTheSameNameSucceeds() {
+        tasks.ended("archive", new UnsatisfiedLinkError("no zstd"));
+        Map<String, String> atFirst = tasks.problems();
+
+        tasks.succeeded("archive");
+        clock.advance(Duration.ofDays(1));
+
+        assertEquals(atFirst, tasks.problems());
+    }
+
+    @Test
     void listsALoopThatAnErrorHasEnded() throws Exception {
         CompletableFuture<Throwable> handled = new CompletableFuture<>();
         Loop.Turn broken =

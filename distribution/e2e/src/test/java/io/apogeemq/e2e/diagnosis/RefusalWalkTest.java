@@ -136,6 +136,17 @@ class RefusalWalkTest {
     }
 
     @Test
+    void theWordsOfAClientStayTextInATerminal() {
+        String broker = servers.start("a").address();
+
+        ask(broker, RequestCode.SEND_MESSAGE, Map.of("topic", "T\033[2J\nCritical"), 10);
+
+        String printed = patient.run("doctor").out();
+        assertTrue(printed.contains("[2J"), printed);
+        assertFalse(printed.contains("\033") || printed.contains("\nCritical"), printed);
+    }
+
+    @Test
     void theReplicationPort() throws IOException {
         int port = TestPorts.next();
         servers.start("a", "haListenPort=" + port, "adminAddresses=127.0.0.2");
