@@ -79,6 +79,8 @@
         <postgresql.version>42.7.13</postgresql.version>
         <mariadb.version>3.5.6</mariadb.version>
         <rocketmq5.version>5.5.1</rocketmq5.version>
+        <servers48.version>4.8.0</servers48.version>
+        <servers49.version>4.9.7</servers49.version>
         <rocketmq4.version>4.9.8</rocketmq4.version>
         <!-- RocketMQ's Java SDK for gRPC. The newest one also supplies the protocol's definition. -->
         <sdk.version>5.2.2</sdk.version>
@@ -686,6 +688,10 @@
         <profile>
             <!-- What is too long for every build: the power is cut a hundred thousand times. -->
             <id>nightly</id>
+            <modules>
+                <module>distribution/e2e/peers/servers48</module>
+                <module>distribution/e2e/peers/servers49</module>
+            </modules>
             <properties>
                 <nightly>true</nightly>
                 <crash.points>100000</crash.points>

@@ -279,6 +279,8 @@
                                 <apogeemq.archive>${project.basedir}/../target/apogeemq-${project.version}.tar.gz</apogeemq.archive>
                                 <peer.rocketmq5.dir>${project.basedir}/peers/rocketmq5/target</peer.rocketmq5.dir>
                                 <peer.rocketmq4.dir>${project.basedir}/peers/rocketmq4/target</peer.rocketmq4.dir>
+                                <peer.servers48.dir>${project.basedir}/peers/servers48/target</peer.servers48.dir>
+                                <peer.servers49.dir>${project.basedir}/peers/servers49/target</peer.servers49.dir>
                                 <peer.proxy.dir>${project.basedir}/peers/proxy/target</peer.proxy.dir>
                                 <peer.sdk.dir>${project.basedir}/peers/sdk/target</peer.sdk.dir>
                                 <peer.sdk-old.dir>${project.basedir}/peers/sdk-old/target</peer.sdk-old.dir>
@@ -302,6 +304,34 @@
                 <differential.seeds>200</differential.seeds>
                 <soak.minutes>60</soak.minutes>
             </properties>
+            <dependencies>
+                <dependency>
+                    <groupId>io.apogeemq</groupId>
+                    <artifactId>apogeemq-peer-servers48</artifactId>
+                    <version>${project.version}</version>
+                    <type>pom</type>
+                    <scope>test</scope>
+                    <exclusions>
+                        <exclusion>
+                            <groupId>*</groupId>
+                            <artifactId>*</artifactId>
+                        </exclusion>
+                    </exclusions>
+                </dependency>
+                <dependency>
+                    <groupId>io.apogeemq</groupId>
+                    <artifactId>apogeemq-peer-servers49</artifactId>
+                    <version>${project.version}</version>
+                    <type>pom</type>
+                    <scope>test</scope>
+                    <exclusions>
+                        <exclusion>
+                            <groupId>*</groupId>
+                            <artifactId>*</artifactId>
+                        </exclusion>
+                    </exclusions>
+                </dependency>
+            </dependencies>
         </profile>
     </profiles>
 </project>

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Apache's own broker, release 5.5, as a process with a small heap. Confined to the test's thread. */
+/** Apache's own broker as a process with a small heap. Confined to the test's thread. */
 public final class ApacheBroker implements AutoCloseable {
+    private final ApacheRelease release;
     private final Path folder;
     private final String nameServers;
     private final String address;
@@ -22,8 +23,15 @@ public final class ApacheBroker implements AutoCloseable {
     private OsProcess process;
     private int starts;
 
-    /** A broker that is not started yet, with settings beside those that it needs to be found. */
+    /** A broker of 5.5 that is not started yet, with settings beside those that it needs to be found. */
     public ApacheBroker(Path folder, String nameServers, Map<String, String> settings) {
+        this(ApacheRelease.V5_5, folder, nameServers, settings);
+    }
+
+    /** The same of any release. */
+    public ApacheBroker(
+            ApacheRelease release, Path folder, String nameServers, Map<String, String> settings) {
+        this.release = release;
         this.folder = folder;
         this.nameServers = nameServers;
         int port = TestPorts.next();
@@ -56,12 +64,18 @@ public final class ApacheBroker implements AutoCloseable {
     }
 
     /** One of Apache's servers, started. */
-    static OsProcess java(Path folder, String name, String heap, String main, Path config) {
+    static OsProcess java(
+            ApacheRelease release,
+            Path folder,
+            String name,
+            String heap,
+            String main,
+            Path config) {
         return java(
                 folder,
                 name,
                 heap,
-                Peer.ROCKETMQ_5.serverClassPath(),
+                release.prepare(folder),
                 " boot success. ",
                 List.of(main, "-c", config.toString()));
     }
@@ -70,7 +84,7 @@ public final class ApacheBroker implements AutoCloseable {
             Path folder,
             String name,
             String heap,
-            String classPath,
+            List<String> options,
             String readyText,
             List<String> program) {
         List<String> command =
@@ -78,9 +92,8 @@ public final class ApacheBroker implements AutoCloseable {
                         heap,
                         "-XX:MaxDirectMemorySize=1g",
                         "-Dtls.server.mode=disabled", // making a key doubles the start
-                        "-Duser.home=" + folder.resolve("home"),
-                        "-cp",
-                        classPath);
+                        "-Duser.home=" + folder.resolve("home"));
+        command.addAll(options);
         command.addAll(program);
         OsProcess process =
                 OsProcess.start(name, folder, Map.of("ROCKETMQ_HOME", folder.toString()), command);
@@ -112,6 +125,7 @@ public final class ApacheBroker implements AutoCloseable {
         process =
                 proxyFile == null
                         ? java(
+                                release,
                                 folder,
                                 name,
                                 "-Xmx320m",
@@ -121,7 +135,7 @@ public final class ApacheBroker implements AutoCloseable {
                                 folder,
                                 name,
                                 "-Xmx640m",
-                                Peer.proxyClassPath(),
+                                List.of("-cp", Peer.proxyClassPath()),
                                 "startup successfully",
                                 proxyProgram());
         // It may say that it has started some seconds before it registers.

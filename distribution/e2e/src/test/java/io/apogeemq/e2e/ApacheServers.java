@@ -30,14 +30,7 @@ public final class ApacheServers implements Servers {
 
     private ApacheServers(
             Path folder, Map<String, String> settings, Consumer<ApacheBroker> prepare) {
-        this.namesrv =
-                ApacheBroker.java(
-                        folder,
-                        "apache-namesrv",
-                        "-Xmx96m",
-                        "org.apache.rocketmq.namesrv.NamesrvStartup",
-                        ApacheBroker.config(
-                                folder, "namesrv.conf", List.of("listenPort=" + namesrvPort)));
+        this.namesrv = ApacheRelease.V5_5.namesrv(folder, namesrvPort);
         Map<String, String> all = new TreeMap<>(settings);
         all.putIfAbsent("brokerName", "apache");
         all.put("enablePropertyFilter", "true");
@@ -62,6 +55,7 @@ public final class ApacheServers implements Servers {
                         "scanNotActiveBrokerInterval=1000",
                         "mappedFileSize=" + (16 << 20));
         return ApacheBroker.java(
+                ApacheRelease.V5_5,
                 folder,
                 "apache-controller",
                 "-Xmx128m",

@@ -45,7 +45,7 @@ public enum Peer {
         return classPathIn(Path.of(Install.property("peer.proxy.dir")));
     }
 
-    private static String classPathIn(Path folder) {
+    static String classPathIn(Path folder) {
         Path file = folder.resolve("classpath.txt");
         try {
             return Files.readString(file).strip();

@@ -1,0 +1,59 @@
+package io.apogeemq.e2e;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A release of Apache's servers. Only the profile {@code nightly} fetches those of 4.x. */
+public enum ApacheRelease {
+    V5_5("peer.rocketmq5.dir"),
+    V4_9("peer.servers49.dir"),
+    V4_8("peer.servers48.dir");
+
+    private static final String LOGGING =
+            """
+            <configuration>
+              <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+                <encoder><pattern>%d %p %m%n</pattern></encoder>
+              </appender>
+              <root level="WARN"><appender-ref ref="out"/></root>
+            </configuration>""";
+
+    private final String property;
+
+    ApacheRelease(String property) {
+        this.property = property;
+    }
+
+    /** A NameServer that is ready. */
+    public OsProcess namesrv(Path folder, int port) {
+        return ApacheBroker.java(
+                this,
+                folder,
+                "apache-namesrv",
+                "-Xmx96m",
+                "org.apache.rocketmq.namesrv.NamesrvStartup",
+                ApacheBroker.config(folder, "namesrv.conf", List.of("listenPort=" + port)));
+    }
+
+    /** Writes the files that a server needs in its home, and returns the options of its JVM. */
+    List<String> prepare(Path home) {
+        Path built = Path.of(System.getProperty(property, property));
+        List<String> options = new ArrayList<>();
+        if (this != V5_5) {
+            assumeTrue(Files.exists(built), "Apache's servers of 4.x need -Pnightly");
+            for (String server : List.of("broker", "namesrv")) {
+                ApacheBroker.config(
+                        home.resolve("conf"), "logback_" + server + ".xml", List.of(LOGGING));
+            }
+            for (String used : List.of("java.nio", "sun.nio.ch", "jdk.internal.ref")) {
+                options.add("--add-opens=java.base/" + used + "=ALL-UNNAMED");
+            }
+        }
+        options.addAll(List.of("-cp", Peer.classPathIn(built)));
+        return options;
+    }
+}
