@@ -278,10 +278,7 @@ final class IndexLoader {
 
     // ---- number of slots and entries
 
-    /**
-     * Finds the number of slots and entries from the length of the file: tries the configured size,
-     * the default, and others that match the content.
-     */
+    /** The configured number of slots and entries if the length fits it, or else what the content shows. */
     Optional<IndexSize> sizeOf(StoreFile file) throws IOException {
         long length = file.length();
         if (length == configured.fileBytes()) {
@@ -290,35 +287,20 @@ final class IndexLoader {
         if (length < IndexSize.fileBytes(1, 2) || length > Integer.MAX_VALUE) {
             return Optional.empty();
         }
-        IndexSize usual = IndexConfig.defaults().size();
-        for (IndexSize size :
-                List.of(
-                        usual,
-                        withSlots(length, configured.slots()),
-                        withSlots(length, usual.slots()),
-                        withEntries(length, configured.entries()),
-                        withEntries(length, usual.entries()),
-                        withRatio(length))) {
-            if (size.slots() > 0
-                    && size.entries() > 1
-                    && IndexSize.fileBytes(size.slots(), size.entries()) == length
-                    && fits(file, size)) {
-                log.info(
-                        "index file has a different size than configured slots={} entries={}",
-                        size.slots(),
-                        size.entries());
-                return Optional.of(size);
-            }
-        }
-        return withMark(file, length);
+        Optional<IndexSize> found = byContent(file, length);
+        found.ifPresent(
+                size -> log.debug("index file has a different size than configured size={}", size));
+        return found;
     }
 
-    /** Finds the number of slots by our mark, which follows them. */
-    private static Optional<IndexSize> withMark(StoreFile file, long length) throws IOException {
+    /** Finds the number of slots by our mark, which follows them, or by the place of the last entry. */
+    private static Optional<IndexSize> byContent(StoreFile file, long length) throws IOException {
         if (length % IndexSize.SLOT_BYTES != 0) {
             return Optional.empty();
         }
-        // The mark is a whole number of entries before the end.
+        IndexHeader header = IndexHeader.read(bytes(file, 0, IndexSize.HEADER_BYTES));
+        long usedBytes = (header.nextEntry() - 1L) * IndexSize.ENTRY_BYTES;
+        // Either is a whole number of entries before the end.
         long first = length % IndexSize.ENTRY_BYTES;
         while (first < IndexSize.HEADER_BYTES) {
             first += IndexSize.ENTRY_BYTES;
@@ -327,30 +309,29 @@ final class IndexLoader {
             ByteBuffer block = bytes(file, from, (int) Math.min(MARK_SEARCH_BYTES, length - from));
             for (int i = 0; i < block.limit(); i += IndexSize.ENTRY_BYTES) {
                 if (IndexMark.read(block.slice(i, IndexSize.ENTRY_BYTES)).isPresent()) {
-                    int slots = (int) ((from + i - IndexSize.HEADER_BYTES) / IndexSize.SLOT_BYTES);
-                    return Optional.of(withSlots(length, slots));
+                    return Optional.of(withEntriesAt(from + i, length));
+                }
+                boolean mayBeLast =
+                        block.getLong(i + IndexFile.PHYSICAL_OFFSET) == header.endPhysicalOffset()
+                                && block.getInt(i + IndexFile.HASH) > 0
+                                && from + i - usedBytes > IndexSize.HEADER_BYTES;
+                if (mayBeLast) {
+                    IndexSize size = withEntriesAt(from + i - usedBytes, length);
+                    int slotAt = size.slotAt(block.getInt(i + IndexFile.HASH));
+                    if (bytes(file, slotAt, IndexSize.SLOT_BYTES).getInt() == header.nextEntry() - 1
+                            && fits(file, size)) {
+                        return Optional.of(size);
+                    }
                 }
             }
         }
         return Optional.empty();
     }
 
-    private static IndexSize withSlots(long length, int slots) {
-        long rest = length - IndexSize.HEADER_BYTES - (long) IndexSize.SLOT_BYTES * slots;
-        return new IndexSize(slots, (int) (rest / IndexSize.ENTRY_BYTES));
-    }
-
-    private static IndexSize withEntries(long length, int entries) {
-        long rest = length - IndexSize.HEADER_BYTES - (long) IndexSize.ENTRY_BYTES * entries;
-        return new IndexSize((int) (rest / IndexSize.SLOT_BYTES), entries);
-    }
-
-    /** Four entries per slot, as in the default size. */
-    private static IndexSize withRatio(long length) {
-        long slots =
-                (length - IndexSize.HEADER_BYTES)
-                        / (IndexSize.SLOT_BYTES + 4 * IndexSize.ENTRY_BYTES);
-        return new IndexSize((int) slots, (int) (4 * slots));
+    private static IndexSize withEntriesAt(long position, long length) {
+        return new IndexSize(
+                (int) ((position - IndexSize.HEADER_BYTES) / IndexSize.SLOT_BYTES),
+                (int) ((length - position) / IndexSize.ENTRY_BYTES));
     }
 
     /** Whether the first entries are valid with this number of slots. */

@@ -71,7 +71,7 @@ public enum FindingKind {
                     + " acknowledged as flushed"),
     QUEUE_BEHIND(
             Severity.NOTE,
-            "the end of a queue does not match the end of the log, because the store was not closed",
+            "the end of a queue does not match the end of the log, because the store was not closed or its last records were not yet confirmed",
             "the next start of the broker adds missing entries and removes surplus ones"),
     INDEX_BEHIND(
             Severity.NOTE,

@@ -141,7 +141,7 @@ final class QueueCheck implements DerivedCheck {
                     view.get().restore(queueOffset);
                 }
                 FindingKind kind =
-                        isBehind && scanner.physicalOffset() >= source.queuesMayEndBelow()
+                        isBehind && scanner.physicalOffset() >= source.unqueuedFrom()
                                 ? FindingKind.QUEUE_BEHIND
                                 : view.isPresent() || source.isKnownTopic(tally.topic())
                                         ? FindingKind.QUEUE_DAMAGED

@@ -28,6 +28,7 @@ public final class StoreAtRest implements VerifySource {
     private final DeletedTopics deletedTopics = new DeletedTopics();
     private final TopicSettings topics;
     private final long queuesMayEndBelow;
+    private final long unqueuedFrom;
 
     /** Reads the small files. */
     public StoreAtRest(StoreFiles files, StoreLayout layout, StoreSizes sizes, ReadMeter meter)
@@ -38,13 +39,37 @@ public final class StoreAtRest implements VerifySource {
         this.meter = meter;
         this.topics = TopicSettings.read(files, layout);
         boolean wasClosed = !new AbortMarker(files, layout.abortFile()).isPresent();
-        this.queuesMayEndBelow =
-                wasClosed
-                        ? Long.MAX_VALUE
-                        : StoreCheckpoint.read(files, layout.checkpointFile())
-                                .found()
-                                .queuesOffset();
+        StoreCheckpoint.Found checkpoint =
+                StoreCheckpoint.read(files, layout.checkpointFile()).found();
+        this.queuesMayEndBelow = wasClosed ? Long.MAX_VALUE : checkpoint.queuesOffset();
+        // Under a controller, RocketMQ queues only the records that it knows to be confirmed.
+        boolean isElectedPeer =
+                !checkpoint.isOurs()
+                        && files.exists(layout.rootDir().resolve("epochFileCheckpoint"));
+        this.unqueuedFrom = isElectedPeer && wasClosed ? lastQueued() + 1 : queuesMayEndBelow;
         readDeletedTopics();
+    }
+
+    /** The physical offset of the newest record in any queue; -1 if there is none. */
+    private long lastQueued() {
+        long last = -1;
+        EntryWindow window = new EntryWindow(1);
+        try {
+            for (QueueView queue : queues()) {
+                if (queue.isReadable() && queue.maxOffset() > queue.minOffset()) {
+                    queue.read(queue.maxOffset() - 1, window);
+                    last = Math.max(last, window.physicalOffset(0));
+                }
+            }
+        } catch (IOException e) {
+            // Reported by the check of that queue.
+        }
+        return last;
+    }
+
+    @Override
+    public long unqueuedFrom() {
+        return unqueuedFrom;
     }
 
     private void readDeletedTopics() {

@@ -38,6 +38,11 @@ interface VerifySource {
      */
     long queuesMayEndBelow();
 
+    /** Records from this physical offset on need not be in their queues yet. */
+    default long unqueuedFrom() {
+        return queuesMayEndBelow();
+    }
+
     /** Size of the index files, as far as known. */
     IndexConfig indexConfig();
 

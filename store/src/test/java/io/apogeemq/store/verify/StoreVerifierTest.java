@@ -16,9 +16,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.append.AppendOutcome;
+import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.append.AppendRequest;
+import io.apogeemq.store.append.HostAddress;
 import io.apogeemq.store.index.IndexConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,6 +37,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every kind of damage to a store of our own, and what a verification says of it. */
 class StoreVerifierTest {
@@ -74,6 +81,61 @@ class StoreVerifierTest {
         open(config(empty)).close();
 
         assertEquals(Map.of(), verify(empty).counts());
+    }
+
+    /** RocketMQ's files don't say how many slots they have, and zeros look like entries. */
+    @ParameterizedTest
+    @CsvSource({"1000, 20000000", "1000, 20000", "7, 301", "50000, 1000"})
+    void findsNothingInAnIndexOfRocketMqOfAnySize(int slots, int entries) throws Exception {
+        assertEquals(Map.of(), verify(storeOfRocketMq(slots, entries)).counts());
+    }
+
+    @Test
+    void anElectedMemberOfRocketMqMayNotHaveQueuedTheEndOfItsLog() throws Exception {
+        Path peer = storeOfRocketMq(SLOTS, 1000);
+        overwrite(
+                peer.resolve("consumequeue/t/0/00000000000000000000"),
+                18 * ENTRY,
+                new byte[2 * ENTRY]);
+        assertEquals(Map.of(FindingKind.QUEUE_DAMAGED, 1L), verify(peer).counts());
+
+        Files.writeString(peer.resolve("epochFileCheckpoint"), "");
+
+        assertEquals(Map.of(FindingKind.QUEUE_BEHIND, 1L), verify(peer).counts());
+        try (MessageStore store = open(config(peer))) {
+            assertEquals(20, store.maxOffset("t", 0));
+        }
+    }
+
+    /** Twenty messages with keys, without our marks in the index and the checkpoint. */
+    private Path storeOfRocketMq(int slots, int entries) throws IOException {
+        Path peer = directory.resolve("peer");
+        try (MessageStore store =
+                open(
+                        config(peer).toBuilder()
+                                .index(new IndexConfig(true, slots, entries))
+                                .build())) {
+            for (int i = 0; i < 20; i++) {
+                byte[] keys =
+                        MessageProperties.builder()
+                                .put(PropertyKeys.KEYS, "k" + i)
+                                .build()
+                                .encodeToBytes();
+                store.append(
+                        AppendRequest.internal(
+                                "t",
+                                HostAddress.of(new byte[4], 1),
+                                store.now(),
+                                new byte[1],
+                                keys),
+                        new AppendReceipt());
+            }
+        }
+        for (Path file : filesOf(peer.resolve("index"))) {
+            overwrite(file, 40 + 4L * slots, new byte[ENTRY]);
+        }
+        overwrite(peer.resolve("checkpoint"), 24, new byte[512]);
+        return peer;
     }
 
     @Test

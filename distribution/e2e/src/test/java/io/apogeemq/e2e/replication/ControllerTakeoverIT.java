@@ -77,6 +77,7 @@ class ControllerTakeoverIT {
                 assertTrue(way.contains("a controller elects the master"), way);
 
                 slave.stop();
+                set.run(0, "mqstore", "verify " + set.word(Takeover.store(slave)));
                 await(theirController, it -> it.inSyncReplicas().size() == 1);
                 List<String> late = traffic.send(300, 300);
                 last.stop();
