@@ -24,10 +24,11 @@ import org.slf4j.LoggerFactory;
  * RocketMQ continues there.
  *
  * <pre>
- * an op record: tag "d", body "17,18,25," (queue offsets of half messages), at most 4096 bytes
+ * an op record: tag "d", body "17" (the queue offset of a half message)
  * </pre>
  *
- * Source: broker spec, "Transactional messages".
+ * Source: broker spec, "Transactional messages". RocketMQ 5 and our earlier releases write lists such as
+ * "17,18,". RocketMQ 4 can't read those, and would deliver their transactions again.
  *
  * <p>An op record is written, and the offsets move, when the copies of its messages are flushed. So
  * neither is ever ahead of what a power cut leaves.
@@ -40,8 +41,7 @@ final class OpRecords implements TimedWork, AutoCloseable {
     static final long INTERVAL_MILLIS = 1000;
     static final String GROUP = "CID_RMQ_SYS_TRANS";
 
-    private static final int MOST_BODY_BYTES = 4096;
-    private static final int MOST_ENTRY_BYTES = 20; // a long and a comma
+    private static final int RECORDS_PER_RUN = 512; // they share an element of needed
     private static final int MOST_RUNS_AT_CLOSE = 4; // two are enough if nothing has to be retried
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
     private static final byte[] PROPERTIES =
@@ -64,7 +64,7 @@ final class OpRecords implements TimedWork, AutoCloseable {
     private long laterOpsFrom; // the same for those that ended later
     private long nextOp; // queue offset of the next op record
 
-    /** An op record and the last half message that it names. */
+    /** The first of a run of op records, and the last half message that the run names. */
     record OpRecord(long queueOffset, long lastHalf) {}
 
     OpRecords(
@@ -81,9 +81,15 @@ final class OpRecords implements TimedWork, AutoCloseable {
         this.nextOp = store.nextOffset(TopicName.TRANSACTION_OP, 0);
     }
 
-    /** Adds an op record found at the start; in the order of the queue. */
+    /** Adds an op record; in the order of the queue. */
     void found(long queueOffset, long lastHalf) {
-        needed.add(new OpRecord(queueOffset, lastHalf));
+        OpRecord run = needed.peekLast();
+        if (run != null && queueOffset - run.queueOffset() < RECORDS_PER_RUN) {
+            needed.removeLast();
+            needed.add(new OpRecord(run.queueOffset(), Math.max(run.lastHalf(), lastHalf)));
+        } else {
+            needed.add(new OpRecord(queueOffset, lastHalf));
+        }
     }
 
     @Override
@@ -108,7 +114,7 @@ final class OpRecords implements TimedWork, AutoCloseable {
      */
     AppendReceipt recordRollback(long queueOffset, boolean isStaged) {
         AppendReceipt stored = new AppendReceipt();
-        AppendRequest request = request(queueOffset + ",");
+        AppendRequest request = request(queueOffset);
         if (isStaged) {
             store.stage(request, stored);
         } else {
@@ -117,12 +123,12 @@ final class OpRecords implements TimedWork, AutoCloseable {
         return stored;
     }
 
-    private AppendRequest request(String body) {
+    private AppendRequest request(long half) {
         return AppendRequest.internal(
                 TopicName.TRANSACTION_OP,
                 storeHost,
                 store.now(),
-                body.getBytes(StandardCharsets.US_ASCII),
+                Long.toString(half).getBytes(StandardCharsets.US_ASCII),
                 PROPERTIES);
     }
 
@@ -133,23 +139,19 @@ final class OpRecords implements TimedWork, AutoCloseable {
     /** Returns false if something could not be stored and has to be retried. */
     private boolean record() {
         long[] ended = batch.queueOffsets();
-        while (recorded < ended.length) {
-            StringBuilder body = new StringBuilder();
-            int next = recorded;
-            long last = 0;
-            while (next < ended.length && body.length() <= MOST_BODY_BYTES - MOST_ENTRY_BYTES) {
-                body.append(ended[next]).append(',');
-                last = Math.max(last, ended[next++]);
-            }
-            store.append(request(body.toString()), receipt);
+        for (; recorded < ended.length; recorded++) {
+            store.stage(request(ended[recorded]), receipt);
             if (!receipt.isStored()) {
-                return false;
+                break;
             }
-            recorded = next;
-            needed.add(new OpRecord(receipt.queueOffset(), last));
+            found(receipt.queueOffset(), ended[recorded]);
             nextOp = receipt.queueOffset() + 1;
+            if (nextOp % RECORDS_PER_RUN == 0) {
+                store.publish();
+            }
         }
-        return true;
+        store.publish();
+        return recorded == ended.length;
     }
 
     private void saveProgress() {

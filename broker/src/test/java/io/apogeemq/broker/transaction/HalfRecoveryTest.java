@@ -7,8 +7,10 @@ import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
+import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
@@ -26,9 +28,11 @@ import io.apogeemq.store.repair.LogCopies;
 import io.apogeemq.store.repair.Repairer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,6 +68,42 @@ class HalfRecoveryTest {
 
             assertEquals(1, halves.end());
             assertEquals(0, halves.openCount());
+        }
+    }
+
+    /** RocketMQ 4 reads the whole body as one number, and would ask the producer again. */
+    @Test
+    void eachOpRecordIsOneNumber() throws IOException {
+        try (MessageStore store = open()) {
+            var halves = new HalfMessages();
+            halves.load(0, 4);
+            try (var ops =
+                    new OpRecords(
+                            halves,
+                            store,
+                            new ConsumerOffsets(store::nextOffset),
+                            HOST,
+                            Clock.SYSTEM)) {
+                ops.recordRollback(1, false);
+                for (long half = 2; half < 4; half++) {
+                    halves.claim(half);
+                    halves.finish(half, HalfState.ENDED, 0);
+                }
+            }
+            Clock.SYSTEM.await(
+                    store.dispatched().reach(store.offsets().max()), Duration.ofMinutes(1));
+
+            List<MessageExt> records = new ArrayList<>();
+            store.readToEnd(
+                    TopicName.TRANSACTION_OP,
+                    0,
+                    0,
+                    slice -> records.addAll(RecordDecoder.decodeAll(slice.buffer())));
+            assertEquals(
+                    List.of("1", "2", "3"),
+                    records.stream()
+                            .map(it -> new String(it.body(), StandardCharsets.UTF_8))
+                            .toList());
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** One producer and one consumer that go on while brokers change. Some messages have a delivery time. */
 final class LiveTraffic implements AutoCloseable {
@@ -27,9 +28,15 @@ final class LiveTraffic implements AutoCloseable {
     private final ClientConnections connections;
     private final Producer producer;
     private final PushConsumer consumer;
+    private final Consumer<Message.Builder> delay;
     private int sent; // confined to the sender
 
     LiveTraffic(String nameServers) {
+        this(nameServers, it -> it.deliverAfter(Duration.ofSeconds(2)));
+    }
+
+    LiveTraffic(String nameServers, Consumer<Message.Builder> delay) {
+        this.delay = delay;
         connections =
                 ClientConnections.builder()
                         .nameServers(nameServers)
@@ -51,7 +58,7 @@ final class LiveTraffic implements AutoCloseable {
         String body = Integer.toString(++sent);
         Message.Builder message = Message.builder(TOPIC).body(body);
         if (sent % 5 == 0) {
-            message.deliverAfter(Duration.ofSeconds(2));
+            delay.accept(message);
         }
         try {
             producer.send(message.build());

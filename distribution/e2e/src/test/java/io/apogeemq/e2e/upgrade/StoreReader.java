@@ -13,13 +13,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Everything that a broker serves, read queue by queue from beginning to end. */
-final class StoreReader {
+public final class StoreReader {
     private static final int AT_A_TIME = 32;
 
     private StoreReader() {}
 
     /** Every message of these topics by queue; waits until each queue has the wanted end. */
-    static SortedMap<MessageQueue, List<MessageExt>> read(
+    public static SortedMap<MessageQueue, List<MessageExt>> read(
             String nameServers, Collection<String> topics, Map<MessageQueue, Long> wantedEnds) {
         SortedMap<MessageQueue, List<MessageExt>> all = new TreeMap<>();
         try (AdminClient admin = AdminClient.connect(nameServers)) {
