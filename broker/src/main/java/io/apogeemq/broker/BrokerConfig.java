@@ -160,7 +160,8 @@ public record BrokerConfig(
                         LookupKeys.nameServers(values),
                         values.duration(BrokerConfigKeys.REGISTER_NAME_SERVER_PERIOD),
                         values.duration(BrokerConfigKeys.REGISTER_BROKER_TIMEOUT_MILLS))
-                .withExternalAddress(values.text(BrokerConfigKeys.EXTERNAL_ADDRESS));
+                .withExternalAddress(values.text(BrokerConfigKeys.EXTERNAL_ADDRESS))
+                .withZone(values.text(BrokerConfigKeys.ZONE_NAME));
     }
 
     private static TopicRules topics(ConfigValues values) {

@@ -189,6 +189,11 @@ public final class BrokerConfigKeys {
                     .reloadable()
                     .means("2: write, 4: read, 6: both")
                     .build();
+    public static final ConfigKey ZONE_NAME =
+            ConfigKey.string("zoneName")
+                    .means(
+                            "zone for clients in zone mode; if unset, -Drocketmq.zone or ROCKETMQ_ZONE")
+                    .build();
     public static final ConfigKey REGION_ID =
             ConfigKey.string("regionId")
                     .defaultsTo("DefaultRegion")
@@ -372,7 +377,7 @@ public final class BrokerConfigKeys {
         ConfigSchema.Builder schema =
                 ConfigSchema.builder()
                         .section("Identity")
-                        .add(BROKER_CLUSTER_NAME, BROKER_NAME, BROKER_ID, BROKER_ROLE)
+                        .add(BROKER_CLUSTER_NAME, BROKER_NAME, BROKER_ID, BROKER_ROLE, ZONE_NAME)
                         .add(NAMESRV_ADDR, EMBEDDED_NAMESRV_ADDR)
                         .add(LISTEN_PORT, BIND_ADDRESS, BROKER_IP1, BROKER_IP2)
                         .add(

@@ -13,6 +13,8 @@ import io.apogeemq.remoting.protocol.register.QueryDataVersionResponseHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.route.BrokerData;
+import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +72,7 @@ final class NamesrvLink {
     private final NavigableSet<String> changedTopics = new TreeSet<>(); // not sent yet
     private final List<CompletableFuture<Void>> waiting =
             new ArrayList<>(); // until all changes are registered
+    private Optional<String> zoneOfRoute = Optional.empty(); // fetched for the next registration
     private boolean inFlight;
     private boolean needsFull = true;
     private Optional<DataVersion> registeredVersion =
@@ -270,8 +273,54 @@ final class NamesrvLink {
         }
     }
 
+    /**
+     * RocketMQ's name server gives a replica set the zone of whichever member registered last. So a
+     * slave without a zone repeats the one that is there, or clients in zone mode would lose the master.
+     */
+    private void fetchZone() {
+        var header = new GetRouteInfoRequestHeader(identity.brokerName(), true, "", false);
+        client.call(
+                        address,
+                        RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, header),
+                        config.timeout())
+                .thenApply(this::zoneIn)
+                .whenComplete((zone, failure) -> onScheduler(() -> zoneFetched(zone, failure)));
+    }
+
+    private String zoneIn(RemotingCommand response) {
+        try {
+            return response.code() != ResponseCode.SUCCESS
+                    ? ""
+                    : TopicRouteData.fromJson(response.bodyBytes()).brokerDatas().stream()
+                            .filter(it -> it.brokerName().equals(identity.brokerName()))
+                            .map(BrokerData::zoneName)
+                            .findAny()
+                            .orElse("");
+        } finally {
+            response.release();
+        }
+    }
+
+    private void zoneFetched(String zone, Throwable failure) {
+        inFlight = false;
+        if (failure == null) {
+            zoneOfRoute = Optional.of(zone);
+            registerFully();
+            zoneOfRoute = Optional.empty();
+        } else {
+            failed(problem(null, failure.getCause()));
+        }
+        releaseWaiting();
+    }
+
     private void registerAll() {
         inFlight = true;
+        if (identity.brokerId() != BrokerData.MASTER_ID
+                && config.zone().isEmpty()
+                && zoneOfRoute.isEmpty()) {
+            fetchZone();
+            return;
+        }
         DataVersion version = body.version(); // before the body, which may be newer but not older
         byte[] bytes = body.full();
         needsFull = false;
@@ -305,7 +354,7 @@ final class NamesrvLink {
                         false,
                         RegisterBrokerBody.isCompressed(bytes),
                         RegisterBrokerBody.crc32(bytes),
-                        "",
+                        zoneOfRoute.orElse(config.zone()),
                         hasAllTopics,
                         body.startMillis(),
                         config.externalAddress()),

@@ -14,6 +14,7 @@ import java.util.List;
  * @param firstRetry delay before the first retry; doubles each time
  * @param lastRetry maximum delay between retries
  * @param externalAddress {@code host:port} for clients in another network; empty: none
+ * @param zone for clients in zone mode; empty: none
  */
 public record RegistrationConfig(
         List<String> nameServers,
@@ -21,7 +22,8 @@ public record RegistrationConfig(
         Duration timeout,
         Duration firstRetry,
         Duration lastRetry,
-        String externalAddress) {
+        String externalAddress,
+        String zone) {
     private static final Duration MIN_PERIOD = Duration.ofSeconds(10);
     private static final Duration MAX_PERIOD = Duration.ofSeconds(60);
 
@@ -32,6 +34,18 @@ public record RegistrationConfig(
         requireNonNull(firstRetry, "firstRetry");
         requireNonNull(lastRetry, "lastRetry");
         requireNonNull(externalAddress, "externalAddress");
+        requireNonNull(zone, "zone");
+    }
+
+    /** Without a zone. */
+    public RegistrationConfig(
+            List<String> nameServers,
+            Duration period,
+            Duration timeout,
+            Duration firstRetry,
+            Duration lastRetry,
+            String externalAddress) {
+        this(nameServers, period, timeout, firstRetry, lastRetry, externalAddress, "");
     }
 
     /** Without an external address. */
@@ -71,6 +85,13 @@ public record RegistrationConfig(
 
     /** A copy with this external address. */
     public RegistrationConfig withExternalAddress(String address) {
-        return new RegistrationConfig(nameServers, period, timeout, firstRetry, lastRetry, address);
+        return new RegistrationConfig(
+                nameServers, period, timeout, firstRetry, lastRetry, address, zone);
+    }
+
+    /** A copy with this zone. */
+    public RegistrationConfig withZone(String name) {
+        return new RegistrationConfig(
+                nameServers, period, timeout, firstRetry, lastRetry, externalAddress, name);
     }
 }

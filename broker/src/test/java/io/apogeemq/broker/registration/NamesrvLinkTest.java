@@ -16,6 +16,8 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.protocol.route.BrokerData;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
@@ -26,7 +28,9 @@ import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -36,10 +40,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NamesrvLinkTest {
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private final List<Integer> received = new CopyOnWriteArrayList<>();
+    private final List<String> zones = new CopyOnWriteArrayList<>();
     private JournalFixture journals;
 
     @BeforeEach
@@ -102,6 +109,28 @@ class NamesrvLinkTest {
         assertEquals(List.of(RequestCode.REGISTER_BROKER), received);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ASYNC_MASTER, 0, west, west",
+        "ASYNC_MASTER, 0, '', ''",
+        "SLAVE, 1, west, west",
+        "SLAVE, 1, '', east"
+    })
+    void announcesItsZoneAndASlaveWithoutOneKeepsThatOfTheRoute(
+            String role, int id, String own, String announced, @TempDir Path directory) {
+        withRegisteredLink(
+                BrokerFixture.config(
+                        directory,
+                        "brokerName=a",
+                        "brokerRole=" + role,
+                        "brokerId=" + id,
+                        "zoneName=" + own,
+                        "namesrvAddr=127.0.0.1:1"),
+                link -> {});
+
+        assertEquals(List.of(announced), zones);
+    }
+
     private void withRegisteredLink(BrokerConfig config, Consumer<NamesrvLink> use) {
         try (EventLoops loops = new EventLoops("namesrv", 1, EventLoops.Transport.AUTO);
                 RemotingServer namesrv = namesrv(loops);
@@ -112,11 +141,12 @@ class NamesrvLinkTest {
                             address,
                             config.identity(),
                             new RegistrationConfig(
-                                    List.of(address),
-                                    Duration.ofHours(1),
-                                    Duration.ofSeconds(10),
-                                    SOON,
-                                    SOON),
+                                            List.of(address),
+                                            Duration.ofHours(1),
+                                            Duration.ofSeconds(10),
+                                            SOON,
+                                            SOON)
+                                    .withZone(config.registration().zone()),
                             new LargeBody(config, journals.restart()),
                             client,
                             scheduler);
@@ -136,6 +166,7 @@ class NamesrvLinkTest {
                         ServerConfig.onPort(TestPorts.next()),
                         loops,
                         ProcessorTable.builder()
+                                .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, NamesrvLinkTest::route)
                                 .on(RequestCode.REGISTER_BROKER, this::accept)
                                 .on(RequestCode.REGISTER_TOPIC_IN_NAMESRV, this::accept)
                                 .build(),
@@ -144,8 +175,14 @@ class NamesrvLinkTest {
         return server;
     }
 
+    private static void route(RemotingCommand request, Reply reply) {
+        var set = new BrokerData("C", "a", new TreeMap<>(Map.of(0L, "127.0.0.1:1")), false, "east");
+        reply.succeed(null, TopicRouteData.of(List.of(), List.of(set)).toJson());
+    }
+
     private void accept(RemotingCommand request, Reply reply) {
         received.add(request.code());
+        zones.add(request.fields().stringOr("__ZONE_NAME", ""));
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null));
     }
 }

@@ -52,6 +52,11 @@ interface ServerProgram {
             if (configFile().isPresent() || Files.exists(brokerFile())) {
                 resolver.file(ConfigFile.read(brokerFile()));
             }
+            String zone = System.getProperty("rocketmq.zone", environment.get("ROCKETMQ_ZONE"));
+            if (zone != null) {
+                resolver.fallback(
+                        "-Drocketmq.zone or ROCKETMQ_ZONE", BrokerConfigKeys.ZONE_NAME, zone);
+            }
             return resolver.environment(environment).words(line.getArgList());
         }
 
