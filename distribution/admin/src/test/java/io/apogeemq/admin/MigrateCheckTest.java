@@ -37,6 +37,7 @@ class MigrateCheckTest {
     private RemotingServer server;
     private volatile String settings = OF_4_9;
     private volatile String attributes = "";
+    private volatile String zone = "";
     private volatile String second = address;
 
     @BeforeEach
@@ -44,9 +45,9 @@ class MigrateCheckTest {
         Supplier<String> brokers =
                 () ->
                         """
-                        {"brokerAddrTable":{"a":{"brokerAddrs":{0:"%s"},"brokerName":"a","cluster":"C"},
+                        {"brokerAddrTable":{"a":{"brokerAddrs":{0:"%s"},"brokerName":"a","zoneName":"%s","cluster":"C"},
                         "b":{"brokerAddrs":{0:"%s"},"brokerName":"b","cluster":"C"}},"clusterAddrTable":{"C":["a","b"]}}"""
-                                .formatted(address, second);
+                                .formatted(address, zone, second);
         Supplier<String> topics =
                 () ->
                         """
@@ -91,6 +92,9 @@ class MigrateCheckTest {
         "messageStorePlugIn=TieredMessageStore, , 5, beside tiered",
         "flushDiskType=SYNC_FLUSH asyncLearner=true defaultTopicQueueNums=-1, , 4, default ignored live refused",
         "brokerId=0, cleanup.policy=COMPACTION, 5, beside compaction",
+        "'storePathCommitLog=/a,/b', , 4, live refused",
+        "listenPort=x maxHashSlotNum=900000000, , 4, live refused refused",
+        "enableDLegerCommitLog=true dLegerGroup=a brokerId=-1, , 0, dledger",
         "brokerId=0, message.type=LITE, 0, live",
         "brokerId=0, message.type=PRIORITY, 0, live"
     })
@@ -107,6 +111,16 @@ class MigrateCheckTest {
         assertEquals(
                 cases, found.stream().sorted().collect(Collectors.joining(" ")), run::toString);
         assertEquals(exitCode, run.exitCode(), run::toString);
+    }
+
+    @Test
+    void namesTheZoneWhichIsInNoSetting() {
+        zone = "east";
+
+        CommandLineRun run = check();
+
+        assertEquals(4, run.exitCode(), run::toString);
+        assertTrue(run.out().contains("zoneName=east"), run::toString);
     }
 
     @Test

@@ -11,6 +11,8 @@ import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
+import io.apogeemq.remoting.protocol.route.BrokerData;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +64,12 @@ record Member(Cluster cluster, String address) {
     /** Whether the NameServers send producers to this broker. */
     boolean isRegisteredAsMaster() {
         return cluster.brokerAt(address).filter(BrokerNode::isMaster).isPresent();
+    }
+
+    /** The zone of a replica set; empty: none. Apache's broker has it in no setting. */
+    static String zoneOf(ClusterInfo cluster, String brokerName) {
+        BrokerData set = cluster.brokerAddrTable().get(brokerName);
+        return set == null ? "" : set.zoneName();
     }
 
     /** Whether it has ever stored a message with a delivery time. */

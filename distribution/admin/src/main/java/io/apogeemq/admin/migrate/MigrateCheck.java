@@ -12,6 +12,7 @@ import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
+import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,9 @@ public final class MigrateCheck {
                             .text("nameServers", call.nameServers()));
         }
         Map<Advice, SortedSet<String>> sets = new LinkedHashMap<>();
+        ClusterInfo info = cluster.info();
         for (BrokerNode broker : brokers) {
+            String zone = Member.zoneOf(info, broker.brokerName());
             // A slave may have another format than its master, but it has the same topics.
             boolean isFirst =
                     brokers.stream()
@@ -60,7 +63,7 @@ public final class MigrateCheck {
                                                     && it.brokerId() < broker.brokerId());
             Asked.of(
                             broker.address(),
-                            () -> Survey.of(new Member(cluster, broker.address()), isFirst))
+                            () -> Survey.of(new Member(cluster, broker.address()), isFirst, zone))
                     .neededFor(Kind.MIGRATION_WAY, findings)
                     .orElse(List.of())
                     .forEach(

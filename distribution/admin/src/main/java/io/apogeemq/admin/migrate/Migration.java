@@ -134,6 +134,10 @@ final class Migration {
         }
         requireSame("mappedFileSizeCommitLog", from.logFileBytes() == to.logFileBytes(), master);
         requireSame("messageDelayLevel", from.delayLevels().equals(to.delayLevels()), master);
+        String zone = Member.zoneOf(from.cluster().info(), master.get("brokerName"));
+        require(
+                zone.isEmpty() || to.isApache() || zone.equalsIgnoreCase(slave.get("zoneName")),
+                "start " + to + " with the master's zoneName=" + zone);
         settings.run(master, slave, progress);
         if (from.isApache() && !to.isApache() && from.hasPopped()) {
             progress.warn(

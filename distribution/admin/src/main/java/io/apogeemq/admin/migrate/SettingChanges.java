@@ -74,15 +74,9 @@ final class SettingChanges {
     }
 
     private static void compare(ConfigKey key, String value, List<Advice> found) {
-        String problem = key.problemWith(value).orElse("");
-        if (!problem.isEmpty()) {
-            found.add(
-                    Advice.setting(
-                            Severity.WARNING,
-                            "refused",
-                            Map.of("key", key.name(), "value", value, "problem", problem)));
-        } else if (!SettingValue.of(key.name(), value)
-                .equals(SettingValue.of(key.name(), key.defaultText()))) {
+        if (key.problemWith(value).isEmpty()
+                && !SettingValue.of(key.name(), value)
+                        .equals(SettingValue.of(key.name(), key.defaultText()))) {
             found.add(
                     Advice.setting(
                             Severity.NOTE,

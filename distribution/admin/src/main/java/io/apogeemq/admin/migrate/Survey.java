@@ -1,5 +1,6 @@
 package io.apogeemq.admin.migrate;
 
+import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
@@ -23,7 +24,7 @@ final class Survey {
     }
 
     /** @param speaksForSet whether its tables and settings count for the replica set */
-    static List<Advice> of(Member broker, boolean speaksForSet) {
+    static List<Advice> of(Member broker, boolean speaksForSet, String zone) {
         Map<String, String> settings = broker.settings();
         if (!Member.isApache(settings)) {
             return speaksForSet ? List.of(Advice.way("done")) : List.of();
@@ -33,6 +34,10 @@ final class Survey {
             survey.examine();
         } else if (survey.usesRocksDb() && !survey.isOn("enableDLegerCommitLog")) {
             survey.found.add(Advice.step("rocksdb"));
+        }
+        survey.found.addAll(StartCheck.of(settings));
+        if (!zone.isEmpty()) {
+            survey.found.add(Advice.setting(Severity.WARNING, "zone", Map.of("zone", zone)));
         }
         return survey.found;
     }
