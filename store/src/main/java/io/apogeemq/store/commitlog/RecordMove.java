@@ -32,6 +32,17 @@ public final class RecordMove {
                 RecordLayout.preparedTransactionOffset(
                         RecordLayout.bornHostBytes(sysFlag), RecordLayout.storeHostBytes(sysFlag)),
                 preparedTransactionOffset);
+        renewChecksum(record);
+    }
+
+    /** Gives exactly one record another queue offset. */
+    public static void renumber(ByteBuffer record, long queueOffset) {
+        record.putLong(RecordLayout.QUEUE_OFFSET, queueOffset);
+        renewChecksum(record);
+    }
+
+    private static void renewChecksum(ByteBuffer record) {
+        int sysFlag = record.getInt(RecordLayout.SYS_FLAG);
         int crcAt = record.limit() - RecordCrc.BYTES;
         if (record.getLong(crcAt) == RecordLayout.RECORD_CRC_NAME
                 && crcAt >= propertiesAt(record, sysFlag)) {

@@ -48,6 +48,12 @@ public final class LogConversion {
         void visit(RecordScanner source, ByteBuffer converted);
     }
 
+    /** Gives the records their queue offsets, in the order of the log. */
+    public interface Numbering {
+        /** @param physicalOffset of the record in the new log */
+        long queueOffset(RecordScanner source, long physicalOffset) throws IOException;
+    }
+
     /** @param directory of the new log; exists */
     public LogConversion(DLedgerLog log, StoreFiles files, Path directory) {
         this.log = log;
@@ -192,13 +198,15 @@ public final class LogConversion {
     }
 
     /**
-     * Reads both logs, and compares every byte of every record.
+     * Reads both logs, and compares every byte of every record. A record whose queue offset changes is
+     * written again here, because the files are not copied in order.
      *
      * @param compared gets the bytes of each file that is done
      * @return the number of records
      * @throws IOException also if a new file differs. It is deleted then, to be copied again
      */
-    public long compare(Visitor visitor, LongConsumer compared) throws IOException {
+    public long compare(Numbering numbering, Visitor visitor, LongConsumer compared)
+            throws IOException {
         EntryReader old = new EntryReader();
         EntryReader converted = new EntryReader();
         long records = 0;
@@ -209,7 +217,7 @@ public final class LogConversion {
                     throw damaged(part, part.firstOffset());
                 }
                 hasEntries = !part.isOrdinary();
-                records += compare(part, old, converted, offsets, visitor);
+                records += compare(part, old, converted, offsets, numbering, visitor);
                 compared.accept(usedBytes(part));
             }
         }
@@ -221,20 +229,29 @@ public final class LogConversion {
             EntryReader old,
             EntryReader converted,
             NewOffsets offsets,
+            Numbering numbering,
             Visitor visitor)
             throws IOException {
         Path target = target(part);
         long records = 0;
         boolean isSame = true;
         try (StoreFile from = log.open(part);
-                StoreFile to = files.openToRead(target)) {
+                StoreFile to = files.open(target)) {
             old.begin(part, from);
             converted.begin(
                     new SourceFile(target, log.newOffset(part), part.bytes(), SourceFile.ORDINARY),
                     to);
             while (isSame && next(part, old)) {
-                ByteBuffer expected = moved(old, converted.offset(), offsets);
-                isSame = converted.next() == Found.RECORD && converted.record().equals(expected);
+                long at = converted.offset();
+                ByteBuffer expected = moved(old, at, offsets);
+                long queueOffset = numbering.queueOffset(old.scanner(), at);
+                boolean isRecord = converted.next() == Found.RECORD;
+                isSame = isRecord && converted.record().equals(expected);
+                if (isRecord && queueOffset != old.scanner().queueOffset()) {
+                    RecordMove.renumber(expected, queueOffset);
+                    isSame |= converted.record().equals(expected); // by an interrupted run
+                    to.write(expected.duplicate(), at - log.newOffset(part));
+                }
                 if (isSame) {
                     visitor.visit(old.scanner(), expected);
                     records++;
@@ -244,6 +261,7 @@ public final class LogConversion {
                     isSame
                             && converted.next() == (isLast(part) ? Found.NOTHING : Found.FILLER)
                             && to.length() == part.bytes();
+            to.force();
         }
         if (!isSame) {
             files.delete(target);

@@ -12,13 +12,14 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The ends of a queue in RocketMQ's files. They tell what the log can't: the next offset of a queue
+ * A queue in RocketMQ's files. It tells what the log can't: the next offset of a queue
  * whose messages have expired, and which records belong to a deleted topic.
  *
  * @param minOffset queue offset of the first message that the log still has
  * @param maxOffset queue offset behind the last message
  * @param firstPhysicalOffset of the message at minOffset; undefined if the queue is empty
  * @param lastPhysicalOffset of the last message, even if it has expired
+ * @param entries from minOffset on; they can be read once
  */
 public record SourceQueue(
         String topic,
@@ -26,13 +27,19 @@ public record SourceQueue(
         long minOffset,
         long maxOffset,
         long firstPhysicalOffset,
-        long lastPhysicalOffset) {
+        long lastPhysicalOffset,
+        Entries entries) {
 
     /** The queue of a packed topic has the format of {@code BatchUnit}. */
     private static final int BATCH_UNIT_BYTES = 46;
 
     private static final int BATCH_BASE = 28;
     private static final int BATCH_MESSAGES = 36;
+
+    /** A queue without files. */
+    public static SourceQueue absent(String topic, int queueId) {
+        return new SourceQueue(topic, queueId, 0, 0, 0, 0, new Entries(null, 0, 0));
+    }
 
     /** Whether the log has none of its messages. */
     public boolean isEmpty() {
@@ -72,8 +79,61 @@ public record SourceQueue(
                                 kept < end ? first.queueOffset : last.nextOffset,
                                 last.nextOffset,
                                 first.physicalOffset,
-                                last.physicalOffset));
+                                last.physicalOffset,
+                                new Entries(units, kept, end)));
             }
+        }
+    }
+
+    /** A cursor over the entries of a queue. Memory: one block, until all are read. */
+    public static final class Entries {
+        private static final int BLOCK_UNITS = 128;
+
+        private final Units units; // null: the queue has no files
+        private final long end;
+        private long number;
+        private ByteBuffer block = ByteBuffer.allocate(0);
+        private Unit current; // null: not read yet
+
+        private Entries(Units units, long first, long end) {
+            this.units = units;
+            this.number = first;
+            this.end = end;
+        }
+
+        /** Whether an entry stands for a packed batch. */
+        public boolean arePacked() {
+            return units != null && units.unitBytes == BATCH_UNIT_BYTES;
+        }
+
+        public boolean isAtEnd() {
+            return number == end;
+        }
+
+        public long physicalOffset() throws IOException {
+            return current().physicalOffset;
+        }
+
+        public long queueOffset() throws IOException {
+            return current().queueOffset;
+        }
+
+        public void advance() throws IOException {
+            current();
+            current = null;
+            if (++number == end) {
+                block = ByteBuffer.allocate(0);
+            }
+        }
+
+        private Unit current() throws IOException {
+            if (current == null) {
+                if (block.remaining() < units.unitBytes) {
+                    block = units.block(number, (int) Math.min(BLOCK_UNITS, end - number));
+                }
+                current = units.take(block, number);
+            }
+            return current;
         }
     }
 
@@ -126,15 +186,26 @@ public record SourceQueue(
         }
 
         Unit read(long number) throws IOException {
+            return take(block(number, 1), number);
+        }
+
+        /** At least one unit, and no more than its file has. */
+        ByteBuffer block(long number, int count) throws IOException {
             long position = number * unitBytes;
             int i = paths.size() - 1;
             while (i > 0 && StoreLayout.firstOffset(paths.get(i)) > position) {
                 i--;
             }
-            ByteBuffer unit = ByteBuffer.allocate(unitBytes);
+            ByteBuffer block = ByteBuffer.allocate(count * unitBytes);
             try (StoreFile file = files.openToRead(paths.get(i))) {
-                file.read(unit, Math.max(0, position - StoreLayout.firstOffset(paths.get(i))));
+                file.read(block, Math.max(0, position - StoreLayout.firstOffset(paths.get(i))));
             }
+            return block.limit(Math.max(unitBytes, block.position())).rewind();
+        }
+
+        Unit take(ByteBuffer block, long number) {
+            ByteBuffer unit = block.slice();
+            block.position(block.position() + unitBytes);
             boolean isBatch = unitBytes == BATCH_UNIT_BYTES;
             long queueOffset = isBatch ? unit.getLong(BATCH_BASE) : number;
             return new Unit(

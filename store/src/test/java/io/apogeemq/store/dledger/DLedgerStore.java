@@ -81,6 +81,20 @@ public final class DLedgerStore {
         return queue.get(queue.size() - 1);
     }
 
+    /**
+     * Appends to queue 0 as release 4.8.0 may.
+     *
+     * @param named the queue offset in the record, whatever its place in the queue
+     */
+    public void appendMisnumbered(String topic, String body, long named, boolean isQueued) {
+        Stored stored = append(topic, 0, body);
+        file.putLong(
+                (int) (stored.physicalOffset() - fileOffset) + RecordLayout.QUEUE_OFFSET, named);
+        if (!isQueued) {
+            queues.get(topic + "/0").remove(stored);
+        }
+    }
+
     private void beginEntry(int recordBytes) {
         int bytes = recordBytes + (isOrdinary ? 0 : 48);
         if (file != null && file.remaining() < bytes + 8) {

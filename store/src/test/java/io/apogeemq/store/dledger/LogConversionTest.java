@@ -197,6 +197,7 @@ class LogConversionTest {
         conversion.copy(bytes -> {});
         List<byte[]> records = new ArrayList<>();
         conversion.compare(
+                (record, at) -> record.queueOffset(),
                 (source, converted) -> {
                     byte[] record = new byte[converted.limit()];
                     converted.get(0, record);

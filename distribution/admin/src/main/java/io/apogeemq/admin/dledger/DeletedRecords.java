@@ -55,15 +55,19 @@ final class DeletedRecords implements LogConversion.Visitor {
     @Override
     public void visit(RecordScanner source, ByteBuffer converted) {
         String topic = names.of(source.topicArray(), source.topicBytes());
-        Long first = firstQueued.get(topic);
-        boolean isInNoQueue =
-                source.physicalOffset() < (first == null ? lastQueued : first) && source.isQueued();
-        if (isInNoQueue
-                && (source.storeTimestamp() <= flushedUntilMillis
-                        || isNumberedAgain(topic, source))) {
+        if (isDeleted(topic, source)) {
             long at = converted.getLong(RecordLayout.PHYSICAL_OFFSET);
             deletedBelow.put(topic, at + converted.limit());
         }
+    }
+
+    boolean isDeleted(String topic, RecordScanner source) {
+        Long first = firstQueued.get(topic);
+        boolean isInNoQueue =
+                source.physicalOffset() < (first == null ? lastQueued : first) && source.isQueued();
+        return isInNoQueue
+                && (source.storeTimestamp() <= flushedUntilMillis
+                        || isNumberedAgain(topic, source));
     }
 
     /** Whether the queue has given this record's offset to a later one. */

@@ -9,6 +9,7 @@ import io.apogeemq.store.file.StoreLayout;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,11 @@ final class MemberSettings {
             throw new CommandFailed(e.getMessage());
         }
         values.values().removeIf(String::isEmpty);
+    }
+
+    /** Without the empty ones. */
+    Map<String, String> values() {
+        return Collections.unmodifiableMap(values);
     }
 
     String selfId() {

@@ -125,18 +125,22 @@ public final class StoreImport {
                 offsets::of);
 
         DeletedRecords deleted = new DeletedRecords(source, queues);
-        OpenPops pops = new OpenPops(consumerOffsets(config.configDir()));
+        ConsumerOffsetTable committed = consumerOffsets(config.configDir());
+        OpenPops pops = new OpenPops(committed);
+        ImportedQueues imported = new ImportedQueues(queues, deleted, committed);
         long records =
                 conversion.compare(
+                        imported,
                         (record, converted) -> {
                             deleted.visit(record, converted);
                             pops.visit(record, converted);
                         },
                         new Progress(out, "compared", log.endOffset() - log.startOffset()));
-        offsetsFile(config.configDir(), "consumerOffset.json").write(pops.movedBack());
+        offsetsFile(config.configDir(), "consumerOffset.json")
+                .write(imported.movedBack(pops.movedBack(), out::println));
         new QueueRegistry(files, layout.queuesFile())
                 .write(new QueueRegistry.Content(0, "", List.of(), deleted.topics()));
-        buildQueues(config, queues, offsets, records);
+        buildQueues(config, queues, imported, offsets, records);
 
         out.println(records + " records and " + queues.size() + " queues were compared");
         deleted.topics()
@@ -199,7 +203,11 @@ public final class StoreImport {
 
     /** Opens the store as a broker does, which builds the queues and the index from the log. */
     private void buildQueues(
-            BrokerConfig config, List<SourceQueue> queues, NewOffsets offsets, long records)
+            BrokerConfig config,
+            List<SourceQueue> queues,
+            ImportedQueues imported,
+            NewOffsets offsets,
+            long records)
             throws IOException {
         out.println("building the queues and the index");
         out.flush();
@@ -221,7 +229,7 @@ public final class StoreImport {
                             .filter(it -> it.isEmpty() && !store.hasQueue(it.topic(), it.queueId()))
                             .map(it -> new NextOffset(it.topic(), it.queueId(), it.maxOffset()))
                             .toList());
-            differences = QueueComparison.differences(queues, offsets, store);
+            differences = imported.differences(store, offsets);
         }
         if (files.exists(layout.abortFile())) {
             throw new IOException("the queues of the store can't be written, check the disk");

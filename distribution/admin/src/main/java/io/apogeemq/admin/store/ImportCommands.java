@@ -2,6 +2,7 @@ package io.apogeemq.admin.store;
 
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.dledger.ElectedSettings;
 import io.apogeemq.admin.dledger.Position;
 import io.apogeemq.admin.dledger.StoppedMember;
 import io.apogeemq.admin.dledger.StoreImport;
@@ -53,6 +54,36 @@ final class ImportCommands {
                 new Options().addOption(configOption()),
                 List.of("position /var/lib/rocketmq/store -c broker-n1.conf"),
                 ImportCommands::runPosition);
+    }
+
+    static StoreCommand settings() {
+        return new StoreCommand(
+                "settings",
+                "write the file with which a DLedger member goes on under our controller",
+                new Options()
+                        .addOption(configOption())
+                        .addOption(
+                                OptionTexts.required(
+                                        "a",
+                                        "controllerAddr",
+                                        "our controllers: host:port;host:port"))
+                        .addOption(OptionTexts.required("t", "to", "the new configuration file"))
+                        .addOption(StoreCall.logDirOption()),
+                List.of(
+                        "settings /var/lib/apogeemq/store -c broker-n0.conf -a 192.0.2.7:9878 --to conf/member.conf"),
+                ImportCommands::runSettings);
+    }
+
+    private static int runSettings(
+            Arguments arguments, StoreLayout layout, PrintStream out, PrintStream err)
+            throws IOException {
+        ElectedSettings.write(
+                Path.of(arguments.require("configFile")),
+                layout,
+                arguments.require("controllerAddr"),
+                Path.of(arguments.require("to")),
+                out);
+        return MqStore.SOUND;
     }
 
     private static Option configOption() {

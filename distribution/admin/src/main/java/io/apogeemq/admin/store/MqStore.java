@@ -42,7 +42,8 @@ public final class MqStore {
                     BackupCommands.restore(),
                     BackupCommands.list(),
                     ImportCommands.importStore(),
-                    ImportCommands.position());
+                    ImportCommands.position(),
+                    ImportCommands.settings());
 
     private final PrintStream out;
     private final PrintStream err;

@@ -30,6 +30,7 @@ final class Takeover implements AutoCloseable {
     private final Path folder;
     private final ServerProcess namesrv;
     private final AdminClient admin;
+    private final Map<String, String> environment = new HashMap<>(); // of the scripts
     private final List<ApacheBroker> theirs = new ArrayList<>();
     private final List<OsProcess> ours = new CopyOnWriteArrayList<>();
 
@@ -37,6 +38,13 @@ final class Takeover implements AutoCloseable {
         this.folder = folder;
         this.namesrv = ServerProcess.namesrv(install, folder.resolve("namesrv"));
         this.admin = AdminClient.connect(nameServers());
+        environment.put("NAMESRV_ADDR", nameServers());
+        environment.put("JAVA_OPT_EXT", "-XX:TieredStopAtLevel=1 -Dapogeemq.logDir=.");
+    }
+
+    /** Sets a variable for all later scripts. */
+    void export(String name, String value) {
+        environment.put(name, value);
     }
 
     String nameServers() {
@@ -122,15 +130,7 @@ final class Takeover implements AutoCloseable {
     private OsProcess script(Path in, String script, String words) {
         List<String> command = new ArrayList<>(List.of("sh", install.script(script).toString()));
         command.addAll(List.of(words.split(" ")));
-        return OsProcess.start(
-                script,
-                in,
-                Map.of(
-                        "NAMESRV_ADDR",
-                        nameServers(),
-                        "JAVA_OPT_EXT",
-                        "-XX:TieredStopAtLevel=1 -Dapogeemq.logDir=."),
-                command);
+        return OsProcess.start(script, in, environment, command);
     }
 
     void awaitMaster(String address) {

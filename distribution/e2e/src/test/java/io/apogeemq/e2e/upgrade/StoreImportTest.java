@@ -11,6 +11,7 @@ import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
@@ -29,6 +30,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +102,99 @@ class StoreImportTest {
         assertEquals("0 [new] 1", queue("orders", 0));
         assertEquals("0 [] 0", queue("orders", 1));
         assertEquals("0 [] 0", queue("expired", 0));
+    }
+
+    @Test
+    void recordsWithTheSameQueueOffsetGetTheirPlacesInTheQueue() throws IOException {
+        source.appendMisnumbered("orders", "d", 2, true);
+        source.appendMisnumbered("orders", "e", 6, true);
+        source.appendMisnumbered("orders", "f", 5, true);
+        source.append("orders", 0, "g");
+        source.write();
+        commit(1, 4, 6, 7, 9);
+
+        runImport(0);
+        Files.createFile(target.resolve("isImporting"));
+        runImport(0); // as after an interruption
+
+        assertEquals("0 [a, b, c, d, e, f, g] 7", queue("orders", 0));
+        // A push consumer that works on "e" commits 6.
+        assertEquals(List.of(1L, 4L, 4L, 7L, 7L), committed());
+        run(0, "verify", target.toString());
+    }
+
+    @Test
+    void groupsGoBackToAMessageThatRocketMqHadLeftOutOfItsQueue() throws IOException {
+        source.appendMisnumbered("orders", "d", 1, false);
+        source.append("orders", 0, "e");
+        source.write();
+        commit(2, 4);
+
+        String said = runImport(0);
+
+        assertEquals("0 [a, b, c, d, e] 5", queue("orders", 0));
+        assertEquals(List.of(2L, 3L), committed());
+        assertTrue(said.contains("orders@g4 goes back from 4 to 3"), said);
+    }
+
+    @Test
+    void refusesToRenumberMessagesThatOtherRecordsNameByTheirOffsets() throws IOException {
+        for (long named : new long[] {0, 0, 2}) {
+            source.appendMisnumbered(TopicName.TRANSACTION_HALF, "half", named, true);
+        }
+        source.write();
+
+        assertTrue(runImport(2).contains("don't match its log"));
+    }
+
+    @Test
+    void refusesAQueueWithAWrongEntryInItsMiddle() throws IOException {
+        source.write();
+        Path file = old.resolve("consumequeue/orders/0").resolve(StoreLayout.segmentName(0));
+        Files.write(file, ByteBuffer.wrap(Files.readAllBytes(file)).putLong(20, 7).array());
+
+        assertTrue(runImport(2).contains("don't match its log"));
+    }
+
+    @Test
+    void theNewSettingsKeepTheMajorityAndHaveMetrics() throws IOException {
+        configure(
+                "n0-a:1;n1-b:1;n2-c:1",
+                "enableDLegerCommitLog=true",
+                "brokerId=-1",
+                "metricsExporterType=DISABLE",
+                "minInSyncReplicas=1",
+                "storePathCommitLog=/old",
+                "fileReservedTime=7");
+
+        runSettings(0);
+
+        String text = Files.readString(folder.resolve("ours.conf"));
+        assertTrue(
+                text.lines()
+                        .toList()
+                        .containsAll(
+                                List.of(
+                                        "enableControllerMode=true",
+                                        "minInSyncReplicas=2",
+                                        "fileReservedTime=7",
+                                        "storePathRootDir=" + target)),
+                text);
+        assertTrue(Stream.of("Leger", "DISABLE", "/old").noneMatch(text::contains), text);
+        assertTrue(runSettings(2).contains("exists"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "listenPort=x, would not start",
+        "aclEnable=true, innerClientAuthenticationCredentials"
+    })
+    void settingsThatWouldProlongTheOutageAreRefused(String setting, String reason)
+            throws IOException {
+        configure("n0-a:1", setting);
+
+        assertTrue(runSettings(2).contains(reason));
+        assertFalse(Files.exists(folder.resolve("ours.conf")));
     }
 
     @Test
@@ -328,6 +424,34 @@ class StoreImportTest {
             new StoreImport(member, files, layout, false, out).run(List.of());
         }
         return images;
+    }
+
+    /** One group for each offset in queue 0 of the orders. */
+    private void commit(int... offsets) throws IOException {
+        source.write(
+                "config/consumerOffset.json",
+                Arrays.stream(offsets)
+                        .mapToObj(it -> "\"orders@g%d\":{0:%d}".formatted(it, it))
+                        .collect(Collectors.joining(",", "{\"offsetTable\":{", "}}")));
+    }
+
+    private List<Long> committed() throws IOException {
+        byte[] saved = Files.readAllBytes(target.resolve("config/consumerOffset.json"));
+        return new TreeMap<>(ConsumerOffsetTable.read(WireJson.file(saved)).offsetTable())
+                .values().stream().map(row -> row.get(0)).toList();
+    }
+
+    private String runSettings(int exitCode) {
+        return run(
+                exitCode,
+                "settings",
+                target.toString(),
+                "-c",
+                config.toString(),
+                "-a",
+                "127.0.0.1:1",
+                "--to",
+                folder.resolve("ours.conf").toString());
     }
 
     private void configure(String peers, String... more) throws IOException {
