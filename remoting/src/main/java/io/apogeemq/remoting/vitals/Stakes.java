@@ -13,6 +13,9 @@ public final class Stakes {
     /** Ends the answer to a group that is stopped on purpose. */
     public static final String PAUSED = "it is paused until 'mqadmin resumeGroup'";
 
+    /** Ends the answer about a topic that is closed while it grows or moves. */
+    public static final String MOVING = "fetch the route and try again";
+
     private static final Set<String> GROUPS_OF_TOOLS =
             Set.of(GroupName.TOOLS_CONSUMER, "mqadmin", "mqconsole", "ReSendMsgById");
 
@@ -41,6 +44,9 @@ public final class Stakes {
             int requestCode, int responseCode, String remark, String topic, String group) {
         if (remark.endsWith(PAUSED) || isProbe(requestCode)) {
             return Optional.empty();
+        }
+        if (remark.endsWith(MOVING)) {
+            return Optional.of(Stake.NOTHING);
         }
         if (RequestCode.carriesMessages(requestCode) && !isTool(group)) {
             return Optional.of(

@@ -65,6 +65,18 @@ class VitalsTest {
         assertEquals(4, alarms());
     }
 
+    @Test
+    void pullsOfATopicThatMovesAreOnlyANote() {
+        assertEquals(
+                Optional.of(Stake.NOTHING),
+                Stakes.of(
+                        RequestCode.PULL_MESSAGE,
+                        ResponseCode.NO_PERMISSION,
+                        "closed; " + Stakes.MOVING,
+                        "Orders",
+                        "G"));
+    }
+
     private void refuseSendsOnAnOldRoute() {
         for (int code :
                 List.of(

@@ -112,7 +112,7 @@ public final class Peers {
     }
 
     void report(Subject subject, String client, String text) {
-        if (!text.endsWith(Stakes.PAUSED)) {
+        if (!text.endsWith(Stakes.PAUSED) && !text.endsWith(Stakes.MOVING)) {
             refusals.count(subject, client, text);
         }
     }

@@ -15,6 +15,7 @@ import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan.Intake;
 import io.apogeemq.remoting.protocol.growth.GrowthPlanList;
+import io.apogeemq.remoting.vitals.Stakes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -110,8 +111,8 @@ final class GrowthPlans implements StateTable, TopicDependent {
         return find(topic)
                 .map(
                         plan ->
-                                " while 'mqadmin %s' is under way on brokers %s; fetch the route and try again"
-                                        .formatted(plan.command(), plan.brokers()))
+                                " while 'mqadmin %s' is under way on brokers %s; %s"
+                                        .formatted(plan.command(), plan.brokers(), Stakes.MOVING))
                 .orElse("");
     }
 
