@@ -374,6 +374,7 @@ final class StoreParts {
             pipeline.dispatchThread.start();
             pipeline.flushThread.start();
             checkpointThread.start();
+            repairs.restoreSkipped();
             scrub.start();
         }
     }

@@ -58,6 +58,7 @@ public final class LogRepairs implements AutoCloseable {
     private Loop thread; // guarded by this; null before the first report
     private volatile boolean isClosed; // written under this
 
+    private volatile List<LogSpan> mendedAtStart = List.of();
     private volatile boolean hasNewPatience;
     private final AtomicBoolean hasNewCopy = new AtomicBoolean();
 
@@ -89,10 +90,28 @@ public final class LogRepairs implements AutoCloseable {
 
     /** Takes reports from now on. */
     public void open() {
-        repairer.opened();
+        mendedAtStart = repairer.opened();
         reports.repairedBy(repairer.copies()::mayExist, this::wake);
         if (reports.isRepairable()) {
             expectCopies();
+        }
+    }
+
+    /** An earlier run may have skipped what this start has repaired. Call when the dispatch runs, before any append. */
+    public void restoreSkipped() {
+        for (LogSpan mended : mendedAtStart) {
+            long end = Math.min(mended.to(), commitLog.writtenOffset()); // a cut may have followed
+            try {
+                if (mended.from() < end) {
+                    clock.awaitEnd(
+                            skipped.restore(new LogSpan(mended.from(), end)), DISPATCH_PATIENCE);
+                }
+            } catch (IOException e) {
+                log.error(
+                        "repaired messages can't be put into their queues, run 'mqstore rebuild' from={}",
+                        mended.from(),
+                        e);
+            }
         }
     }
 

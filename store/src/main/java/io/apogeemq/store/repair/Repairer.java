@@ -64,6 +64,7 @@ public final class Repairer {
     private final Clock clock;
     private volatile Counts counts = new Counts(0, 0, 0, Duration.ZERO);
     private long waitedNanos; // for copies, since the store was last open
+    private final List<LogSpan> mendedWhileClosed = new ArrayList<>();
 
     public Repairer(
             StoreFiles files, StoreLayout layout, int fileBytes, LogCopies copies, Clock clock) {
@@ -166,6 +167,7 @@ public final class Repairer {
             try (Attempt attempt = attempt(() -> true)) {
                 outcome = attempt.mend(damage.get(), scanner, foundNanos);
             }
+            mendedWhileClosed.addAll(outcome.mended());
             if (!waits
                     || outcome.trouble().isEmpty()
                     || waitedNanos >= copies.patience().toNanos()) {
@@ -207,9 +209,12 @@ public final class Repairer {
                 + repair(flushed, Long.MAX_VALUE, Long.MAX_VALUE, scanner);
     }
 
-    /** The store is open: its next start has all patience again. */
-    void opened() {
+    /** The store is open: its next start has all patience again. Returns what this start has repaired. */
+    List<LogSpan> opened() {
         waitedNanos = 0;
+        List<LogSpan> mended = List.copyOf(mendedWhileClosed);
+        mendedWhileClosed.clear();
+        return mended;
     }
 
     // ---- one damage

@@ -554,6 +554,27 @@ class LogRepairsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "12", "012"})
+    void soDoesARepairBeforeTheStoreOpens(String skipped) throws IOException {
+        List<Long> places = buildLightQueueWithout(skipped, store -> {});
+        Repairer repairer = repairer(files);
+        repairer.repairClosed(places.get(0), Long.MAX_VALUE);
+
+        try (MessageStore store =
+                MessageStore.open(
+                                config(mine),
+                                ArrivalListener.NONE,
+                                clock,
+                                files,
+                                Loops.threads(),
+                                repairer)
+                        .start()) {
+            appendLight(store, "new");
+            assertEquals(List.of("m0", "m1", "m2", "new"), readAll(store, LIGHT));
+        }
+    }
+
     @Test
     void aRepairBringsBackNoLightQueueThatWasDeleted() throws IOException {
         List<Long> places =
