@@ -27,6 +27,9 @@ enum Mistake {
             Layout.Kind.ELECTED,
             "replication/MemberStore",
             "machine.clock().await(store.flush(),",
+            "if (!WRONG) $0",
+            "state/StateJournal", // a slave that saves its tables flushes too
+            "clock.await(store.flush(),",
             "if (!WRONG) $0"),
     REPORTS_TO_THE_OLD_MASTER_WHILE_IT_LEADS(
             Layout.Kind.ELECTED,

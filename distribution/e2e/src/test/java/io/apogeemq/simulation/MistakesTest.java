@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The simulation notices bugs that are planted in the broker. */
+/** The simulation notices bugs that are planted in the broker. {@code -Dmistake=NAME} tries one. */
 class MistakesTest {
     private static final int MOST_SEEDS = 2000;
 
@@ -38,6 +38,9 @@ class MistakesTest {
     void everyMistakeBreaksAPromise(@TempDir Path directory) throws Exception {
         FaultyBuild build = new FaultyBuild(directory);
         for (Mistake mistake : Mistake.values()) {
+            if (!mistake.name().matches(System.getProperty("mistake", ".*"))) {
+                continue;
+            }
             long seed = firstSeedThatNotices(build, mistake);
 
             // It was the mistake.
