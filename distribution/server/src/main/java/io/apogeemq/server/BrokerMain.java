@@ -54,6 +54,7 @@ public final class BrokerMain implements ServerProgram {
               -c, --configFile FILE        settings, as lines key=value (default: conf/broker.conf)
               -n, --namesrvAddr LIST       name servers: host:port;host:port
                   --enable-proxy           also serve gRPC clients, on grpcServerPort (default 8081)
+              -pc, --proxyConfigPath FILE  with it: JSON with that port (default: conf/rmq-proxy.json)
               -p, --printConfigItem        print the effective settings and exit
               -m, --printImportantConfig   print the most important settings and exit
                   --explain                with -p or -m: also print source and meaning of each value
@@ -79,22 +80,24 @@ public final class BrokerMain implements ServerProgram {
                 .addOption("p", "printConfigItem", false, "print the settings")
                 .addOption("m", "printImportantConfig", false, "print the important settings")
                 .addOption(null, "explain", false, "print them with their sources")
-                .addOption(null, "enable-proxy", false, "serve gRPC clients");
+                .addOption(null, "enable-proxy", false, "serve gRPC clients")
+                .addOption("pc", "proxyConfigPath", true, "settings of the gateway")
+                .addOption("pm", "proxyMode", true, "local");
     }
 
     @Override
     public List<String> run(Start start) throws ParseException {
         boolean enablesProxy = start.line().hasOption("enable-proxy");
-        if (enablesProxy
-                && start.configFile()
-                        .filter(file -> file.toString().endsWith(".json"))
-                        .isPresent()) {
-            // RocketMQ's option -pc arrives here as -p -c.
+        if (!enablesProxy && (start.line().hasOption("pc") || start.line().hasOption("pm"))) {
             throw new ParseException(
-                    "-pc: a broker's gRPC gateway has no file of its own. Omit the option, and put grpcServerPort into the broker's settings; or run mqproxy, which reads that file");
+                    "-pc or -pm needs --enable-proxy; to print settings, give -p apart");
         }
-        ConfigValues values =
-                start.withNameServers(start::brokerSettings, BrokerConfigKeys.NAMESRV_ADDR);
+        if (!start.line().getOptionValue("pm", "local").equalsIgnoreCase("local")) {
+            throw new ParseException(
+                    "-pm must be local; for a gateway without a broker, run mqproxy");
+        }
+        LocalProxy proxy = enablesProxy ? LocalProxy.read(start) : LocalProxy.WITHOUT_FILE;
+        ConfigValues values = proxy.brokerSettings(start);
         start.warnings().checkBroker(values);
         BrokerConfig config =
                 BrokerConfig.of(values, Optional.of(start.brokerFile()), start.stateDir());
@@ -106,17 +109,12 @@ public final class BrokerMain implements ServerProgram {
                     start.line().hasOption("explain"));
         }
         if (enablesProxy || GrpcKeys.hasPort(values)) {
-            ProxyFile.check(start, values, enablesProxy);
+            proxy.requireAccessControl(values);
+            ProxyFile.check(start, values, enablesProxy && !start.line().hasOption("pc"));
         }
         values.notice().ifPresent(log::warn);
         EventLoops loops = start.parts().add(ioThreads(values, start.warnings()::add));
-        TlsStart.rehearse(
-                loops,
-                () ->
-                        checked(
-                                start,
-                                start.withNameServers(
-                                        start::brokerSettings, BrokerConfigKeys.NAMESRV_ADDR)));
+        TlsStart.rehearse(loops, () -> checked(start, proxy.brokerSettings(start)));
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, STARTING));
         monitoring.open(values, MetricsKeys.PORT);
         BrokerServer server = start.parts().add(new BrokerServer(config, loops));

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /**
  * RocketMQ's {@code conf/rmq-proxy.json}, which has the settings of {@code mqproxy}. A broker's gateway takes
- * none from it, so an operator who has switched on access control only there must learn that it would be open.
+ * few from it, so an operator who has switched on access control only there must learn that it would be open.
  */
 final class ProxyFile {
     private static final int MAX_BYTES = 1 << 20;
@@ -48,7 +48,7 @@ final class ProxyFile {
     private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^[ \\t]*//.*");
 
     /** Has the installation in RocketMQ's image. Compose files mount the file there, without naming it. */
-    private static final Path IN_APACHES_IMAGE = Path.of("/home/rocketmq");
+    static final Path IN_APACHES_IMAGE = Path.of("/home/rocketmq");
 
     private static final String TEST_MODE = "tlsTestModeEnable";
     private static final String CERTIFICATE = "tlsServerCertPath";
@@ -65,6 +65,11 @@ final class ProxyFile {
                     "tlsServerKeyPassword");
 
     private ProxyFile() {}
+
+    /** The file of the option {@code -pc}. */
+    static Optional<Path> named(Start start) {
+        return Optional.ofNullable(start.line().getOptionValue("pc")).map(Path::of);
+    }
 
     /** The file that applies if no option names one. */
     static Optional<Path> find(Start start) {
@@ -97,11 +102,21 @@ final class ProxyFile {
                             new ConfigProblem(
                                     file.getFileName().toString(),
                                     "",
-                                    file.toString(),
+                                    file + lineOf(e, text),
                                     "is no JSON object like {\"grpcServerPort\": 8081}; check its quotes, commas and braces")));
         }
         dropTestMode(settings, warn);
         return settings;
+    }
+
+    private static String lineOf(WireJsonException error, String text) {
+        if (error.position() == WireJsonException.NO_POSITION) {
+            return "";
+        }
+        byte[] bytes = text.stripTrailing().getBytes(StandardCharsets.UTF_8);
+        int read = Math.min(error.position() + 1, bytes.length);
+        return ":"
+                + Math.max(1, new String(bytes, 0, read, StandardCharsets.UTF_8).lines().count());
     }
 
     /** RocketMQ ignores case, '_' and '-' in these names. */
@@ -157,31 +172,32 @@ final class ProxyFile {
      */
     static void check(Start start, ConfigValues values, boolean replacesProxy) {
         List<ConfigProblem> problems = new ArrayList<>();
-        AccessConfig access = AccessConfig.of(values);
         for (Path file : files(start)) {
             Matcher found = SWITCHED_ON.matcher(text(file, start));
             while (found.find()) {
-                boolean isAboutRules = !found.group(1).equalsIgnoreCase("authenticationEnabled");
-                if (isAboutRules ? access.authorizes() : access.isEnabled()) {
-                    continue;
-                }
-                ConfigKey key =
-                        isAboutRules
-                                ? AccessKeys.AUTHORIZATION_ENABLED
-                                : AccessKeys.AUTHENTICATION_ENABLED;
-                String text =
-                        "'%s' switches on %s, but the gRPC gateway follows the broker's settings alone: set %s=true there, or remove that file"
-                                .formatted(file, found.group(1), key.name());
-                if (replacesProxy) {
-                    problems.add(values.problem(key, text));
-                } else {
-                    start.warnings().add(text);
-                }
+                unmet(file.toString(), found.group(1), values).ifPresent(problems::add);
             }
         }
-        if (!problems.isEmpty()) {
+        if (replacesProxy && !problems.isEmpty()) {
             throw new ConfigException(problems);
         }
+        problems.forEach(problem -> start.warnings().add(problem.message()));
+    }
+
+    /** What the broker lacks for a switch of access control that is on in a file. */
+    static Optional<ConfigProblem> unmet(String file, String switchName, ConfigValues broker) {
+        AccessConfig access = AccessConfig.of(broker);
+        boolean isAboutRules = !switchName.equalsIgnoreCase("authenticationEnabled");
+        if (isAboutRules ? access.authorizes() : access.isEnabled()) {
+            return Optional.empty();
+        }
+        ConfigKey key =
+                isAboutRules ? AccessKeys.AUTHORIZATION_ENABLED : AccessKeys.AUTHENTICATION_ENABLED;
+        return Optional.of(
+                broker.problem(
+                        key,
+                        "'%s' switches on %s, but the gRPC gateway follows the broker's settings alone: set %s=true there, or remove that file"
+                                .formatted(file, switchName, key.name())));
     }
 
     /** Ours comes last, since every installation has one. */

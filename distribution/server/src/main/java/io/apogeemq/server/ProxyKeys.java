@@ -19,7 +19,7 @@ final class ProxyKeys {
     }
 
     static final ConfigKey MODE =
-            ConfigKey.oneOf("proxyMode", Mode.class).means("must be CLUSTER").build();
+            ConfigKey.oneOf("proxyMode", Mode.class).means("LOCAL also starts a broker").build();
     static final ConfigKey NAMESRV_ADDR =
             ConfigKey.addresses("namesrvAddr").means("name servers to ask for routes").build();
     static final ConfigKey CLUSTER =

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.commons.cli.CommandLine;
+import org.apache.commons.cli.DefaultParser;
 import org.apache.commons.cli.Options;
+import org.apache.commons.cli.ParseException;
 
 /** Runs the gRPC gateway as a process of its own, with the command line of RocketMQ's proxy. */
 public final class ProxyMain implements ServerProgram {
@@ -28,7 +31,8 @@ public final class ProxyMain implements ServerProgram {
             usage: mqproxy [options] [key=value ...]
               -n,  --namesrvAddr LIST       name servers: host:port;host:port (default: NAMESRV_ADDR)
               -pc, --proxyConfigPath FILE   settings, as JSON (default: conf/rmq-proxy.json)
-              -pm, --proxyMode cluster      the only mode; for local, run mqbroker --enable-proxy
+              -pm, --proxyMode MODE         cluster (default), or local: as mqbroker --enable-proxy
+              -bc, --brokerConfigPath FILE  settings of the broker in the local mode
               -p,  --printConfigItem        print the effective settings and exit
                    --version                print the version and exit
               -h,  --help                   print this and exit
@@ -53,13 +57,16 @@ public final class ProxyMain implements ServerProgram {
         return new Options()
                 .addOption("n", "namesrvAddr", true, "name servers")
                 .addOption("pc", "proxyConfigPath", true, "settings")
-                .addOption("pm", "proxyMode", true, "cluster")
-                .addOption("bc", "brokerConfigPath", true, "not used in the cluster mode")
+                .addOption("pm", "proxyMode", true, "cluster or local")
+                .addOption("bc", "brokerConfigPath", true, "settings of the broker")
                 .addOption("p", "printConfigItem", false, "print the settings");
     }
 
     @Override
-    public List<String> run(Start start) {
+    public List<String> run(Start start) throws ParseException {
+        if (isLocal(start)) {
+            return runBroker(start);
+        }
         ConfigValues values =
                 start.withNameServers(
                         () -> resolver(start, start.warnings()::add), ProxyKeys.NAMESRV_ADDR);
@@ -69,12 +76,6 @@ public final class ProxyMain implements ServerProgram {
             values.settings().forEach(it -> lines.add(it.key().name() + '=' + it.shownText()));
             lines.addAll(StartWarnings.withoutEffect(values));
             return lines;
-        }
-        if (values.enumOf(ProxyKeys.MODE, ProxyKeys.Mode.class) == ProxyKeys.Mode.LOCAL) {
-            throw wrong(
-                    values,
-                    ProxyKeys.MODE,
-                    "for a broker with a gateway, run mqbroker --enable-proxy");
         }
         if (values.addresses(ProxyKeys.NAMESRV_ADDR).isEmpty()) {
             throw wrong(
@@ -118,18 +119,64 @@ public final class ProxyMain implements ServerProgram {
                         authorizes,
                         loops,
                         metrics -> monitoring.watch(() -> Health.ready("serving gRPC"), metrics)));
-        lines.add(
-                DateTimeFormatter.ofPattern(BOOT_DATE, Locale.US)
-                                .format(ZonedDateTime.now(ZoneId.systemDefault()))
-                        + " rocketmq-proxy startup successfully");
+        lines.add(bootLine());
         return lines;
+    }
+
+    private static boolean isLocal(Start start) {
+        return start.line().getOptionValue("pm", "").equalsIgnoreCase("local")
+                || resolver(start, shownLater -> {})
+                                .resolve()
+                                .enumOf(ProxyKeys.MODE, ProxyKeys.Mode.class)
+                        == ProxyKeys.Mode.LOCAL;
+    }
+
+    private static List<String> runBroker(Start start) throws ParseException {
+        CommandLine given = start.line();
+        List<String> args = new ArrayList<>(List.of("--enable-proxy"));
+        namedFile(start).ifPresent(file -> args.addAll(List.of("-pc", file.toString())));
+        if (given.hasOption("bc")) {
+            args.addAll(List.of("-c", given.getOptionValue("bc")));
+        }
+        if (given.hasOption("n")) {
+            args.addAll(List.of("-n", given.getOptionValue("n")));
+        }
+        if (given.hasOption("p")) {
+            args.add("-p");
+        }
+        args.addAll(given.getArgList());
+
+        BrokerMain broker = new BrokerMain();
+        CommandLine line =
+                new DefaultParser().parse(ServerMain.options(broker), args.toArray(String[]::new));
+        List<String> lines =
+                new ArrayList<>(
+                        broker.run(
+                                new Start(
+                                        line,
+                                        start.home(),
+                                        start.environment(),
+                                        start.parts(),
+                                        start.warnings())));
+        if (!given.hasOption("p")) {
+            lines.add(bootLine());
+        }
+        return lines;
+    }
+
+    private static String bootLine() {
+        return DateTimeFormatter.ofPattern(BOOT_DATE, Locale.US)
+                        .format(ZonedDateTime.now(ZoneId.systemDefault()))
+                + " rocketmq-proxy startup successfully";
+    }
+
+    private static Optional<Path> namedFile(Start start) {
+        return ProxyFile.named(start).or(start::configFile);
     }
 
     private static ConfigResolver resolver(Start start, Consumer<String> warn) {
         ConfigResolver resolver = ProxyKeys.SCHEMA.resolver();
-        Optional.ofNullable(start.line().getOptionValue("pc"))
-                .map(Path::of)
-                .or(start::configFile)
+        namedFile(start)
                 .or(() -> ProxyFile.find(start))
                 .ifPresent(file -> resolver.file(file.toString(), ProxyFile.settings(file, warn)));
         if (start.line().hasOption("pm")) {

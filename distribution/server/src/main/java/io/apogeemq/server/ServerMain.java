@@ -104,6 +104,7 @@ final class ServerMain {
                                 (done, failure) -> exit(parts, failure),
                                 task -> new Thread(task, "exit").start());
             }
+            warnings.checkLogging();
             warnings.lines().forEach(warning -> err.println("warning: " + warning));
             lines.forEach(out::println);
             out.flush();

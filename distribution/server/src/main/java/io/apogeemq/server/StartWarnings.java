@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +22,12 @@ import org.slf4j.LoggerFactory;
 final class StartWarnings {
     private static final Logger log = LoggerFactory.getLogger(StartWarnings.class);
 
-    private final Path userHome = Path.of(System.getProperty("user.home"));
+    /** A Compose file that was written for RocketMQ's image mounts its volumes in that image's home. */
+    private final List<Path> homes =
+            Stream.of(Path.of(System.getProperty("user.home")), ProxyFile.IN_APACHES_IMAGE)
+                    .distinct()
+                    .toList();
+
     private final List<String> lines = new ArrayList<>();
 
     /** The end of the printout of {@code -p}, as comments. */
@@ -41,29 +47,50 @@ final class StartWarnings {
     void checkBroker(ConfigValues values) {
         check(values);
         PeerSettings.warnings(values).forEach(this::add);
-        Path store = userHome.resolve("store");
-        if (Files.exists(store.resolve("commitlog"))
-                || Files.exists(store.resolve("consumequeue"))) {
-            warnUnlessSet(values, BrokerConfigKeys.STORE_PATH_ROOT_DIR, store);
+        for (Path home : homes) {
+            Path store = home.resolve("store");
+            boolean hasData =
+                    Files.exists(store.resolve("commitlog"))
+                            || Files.exists(store.resolve("consumequeue"));
+            if (hasData || isEmptyVolume(store)) {
+                warnUnlessSet(values, BrokerConfigKeys.STORE_PATH_ROOT_DIR, store, hasData);
+            }
         }
     }
 
     void checkNameServer(ConfigValues values) {
         check(values);
-        Path file = userHome.resolve("namesrv").resolve("kvConfig.json");
-        if (Files.exists(file)) {
-            warnUnlessSet(values, NamesrvConfig.KV_CONFIG_PATH, file);
+        for (Path home : homes) {
+            Path file = home.resolve("namesrv").resolve("kvConfig.json");
+            if (Files.exists(file) || isEmptyVolume(file.getParent())) {
+                warnUnlessSet(values, NamesrvConfig.KV_CONFIG_PATH, file, Files.exists(file));
+            }
         }
     }
 
-    private void warnUnlessSet(ConfigValues values, ConfigKey key, Path data) {
+    void checkLogging() {
+        if (System.getProperty("rmq.logback.configurationFile") != null) {
+            add(
+                    "-Drmq.logback.configurationFile is ignored, because such a file is made for RocketMQ's loggers;"
+                            + " use -Dlogback.configurationFile, or -Dapogeemq.logDir for the folder alone");
+        }
+    }
+
+    private static boolean isEmptyVolume(Path folder) {
+        String[] names = folder.toFile().list();
+        return names != null
+                && Stream.of(names).allMatch(it -> it.equals("lost+found") || it.startsWith("."));
+    }
+
+    private void warnUnlessSet(ConfigValues values, ConfigKey key, Path place, boolean hasData) {
         if (values.path(key).isEmpty()) {
-            String line =
-                    String.format(
-                            "'%s' has data in RocketMQ's default place, which is not the default here;"
-                                    + " to use it set %s=%1$s, or set another path to silence this",
-                            data, key);
-            add(line);
+            String fact =
+                    hasData
+                            ? "has data in RocketMQ's default place, which is not the default here"
+                            : "is RocketMQ's default place, but the data goes elsewhere, so a volume there stays empty";
+            add(
+                    "'%s' %s; to use it set %s=%1$s, or set another path to silence this"
+                            .formatted(place, fact, key));
         }
     }
 

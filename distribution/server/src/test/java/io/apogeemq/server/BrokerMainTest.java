@@ -148,7 +148,9 @@ class BrokerMainTest {
             delimiter = ';',
             value = {
                 "--nonsense; 2; nonsense",
-                "-n ns:9876 --enable-proxy -pc rmq-proxy.json; 2; has no file of its own",
+                "--enable-proxy -pc /no/such.json; 2; not found",
+                "-pc rmq-proxy.json; 2; needs --enable-proxy",
+                "--enable-proxy -pm cluster; 2; run mqproxy",
                 "brokerClusterName=; 6; config key 'brokerClusterName'",
                 "-c /no/such/file; 2; config file '/no/such/file': not found",
                 "-n noport; 2; 'namesrvAddr'",

@@ -210,6 +210,29 @@ class OperatorFilesTest {
         assertEquals("", print(server, server.pathKey + "=" + home.resolve("other")).err);
     }
 
+    @ParameterizedTest
+    @CsvSource({"BROKER, store", "BROKER, store/lost+found", "NAMESRV, namesrv"})
+    void pointsToAnEmptyVolumeInRocketMqsDefaultPlace(Server server, String folder)
+            throws IOException {
+        Files.createDirectories(home.resolve(folder));
+
+        String warning = print(server, "").err;
+
+        assertTrue(warning.contains(server.pathKey + "=" + home), warning);
+        assertEquals("", print(server, server.pathKey + "=" + home.resolve("other")).err);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void saysThatRocketMqsLoggingFileIsIgnored(Server server) throws IOException {
+        System.setProperty("rmq.logback.configurationFile", "rmq.broker.logback.xml");
+        try {
+            assertTrue(print(server, "").err.contains("-Dlogback.configurationFile"));
+        } finally {
+            System.clearProperty("rmq.logback.configurationFile");
+        }
+    }
+
     private static void assertPrinted(String line, Run run) {
         assertTrue(run.out.contains(line), run::toString);
     }

@@ -96,7 +96,7 @@ class ProxyMainTest {
     @CsvSource(
             delimiter = ';',
             value = {
-                "{}; -pm local; 2; mqbroker --enable-proxy",
+                "{}; -pm local -bc /no/such/file; 2; not found",
                 "{}; -pc /no/such/file; 2; not found",
                 "{}; namesrvAddr=; 6; NAMESRV_ADDR",
                 "{\"grpcServerPort\": \"hush; -p; 6; no JSON object",
