@@ -79,6 +79,12 @@ final class Destinations {
                         ? properties.limitDelayLevel(config.get().delayLevels())
                         : 0;
         send.dueMillis = mayBeDelayed && level == 0 ? dueMillis(properties) : Send.NOW;
+        if (properties.isRecall()) {
+            if (send.dueMillis == Send.NOW) {
+                throw IllegalMessage.recallTooLate();
+            }
+            properties.addRecall(topic);
+        }
         if (properties.opensTransaction(send.header.producerGroup()) && !TopicName.isRetry(topic)) {
             requireRoomForTransaction(
                     level > 0 || send.dueMillis != Send.NOW, send.reply.account());

@@ -54,6 +54,11 @@ final class IllegalMessage {
                         + " with a transaction producer");
     }
 
+    static RequestRefused recallTooLate() {
+        return illegal(
+                "too late: TIMER_DEL_UNIQKEY cancels only a message whose delivery time is still to come");
+    }
+
     static RequestRefused delayedTransaction() {
         return illegal(
                 "a transactional message can't be delayed: it is delivered when the"

@@ -36,6 +36,8 @@ final class PropertyRewrite {
     private static final byte[] DELAY_MILLIS = ascii(PropertyKeys.TIMER_DELAY_MS);
     private static final byte[] DLQ_ORIGIN = ascii(PropertyKeys.DLQ_ORIGIN_TOPIC);
     private static final byte[] TIMER_OUT = ascii(PropertyKeys.TIMER_OUT_MS);
+    private static final byte[] RECALLED = ascii(PropertyKeys.TIMER_DELETE_UNIQUE_KEY);
+    private static final byte[] KEYS = ascii(PropertyKeys.KEYS);
     private static final byte[] REAL_TOPIC = ascii(PropertyKeys.REAL_TOPIC);
     private static final byte[] REAL_QUEUE_ID = ascii(PropertyKeys.REAL_QUEUE_ID);
     private static final byte[] RETRY_TOPIC = ascii(PropertyKeys.RETRY_TOPIC);
@@ -60,6 +62,7 @@ final class PropertyRewrite {
     private Treatment timer; // KEEP: the message has no delivery time
     private long deliverAt; // 0: none
     private long timerValue;
+    private String recalled = ""; // as the producer names it
     private boolean isTransactional;
     private boolean hasShardingKey;
     private int priority;
@@ -94,6 +97,9 @@ final class PropertyRewrite {
      */
     void rewrite(byte[] text, int offset, int textLength) {
         collect(text, offset, textLength, MessageProperties.MAX_BYTES);
+        if (timer != Treatment.KEEP && delayLevel == 0) {
+            recalled = PropertyScanner.text(text, offset, textLength, RECALLED);
+        }
         boolean hasDelay = timer == Treatment.DELAY_SECONDS || timer == Treatment.DELAY_MILLIS;
         if (hasDelay
                 && PropertyScanner.find(text, offset, textLength, TIMER_OUT)
@@ -146,6 +152,7 @@ final class PropertyRewrite {
         hasAddress = false;
         timer = Treatment.KEEP;
         deliverAt = 0;
+        recalled = "";
         if (textLength > maxTextBytes) {
             throw IllegalMessage.propertiesTooLong(textLength);
         }
@@ -254,6 +261,22 @@ final class PropertyRewrite {
 
     String correlationId() {
         return PropertyScanner.text(out, 0, length, CORRELATION_ID);
+    }
+
+    /** Whether this is a timer that cancels another one of the same second. */
+    boolean isRecall() {
+        return !recalled.isEmpty();
+    }
+
+    /** Names the message to cancel together with this topic, so that no other topic is affected. */
+    void addRecall(String topic) {
+        String prefix = topic + '+';
+        String key = recalled.startsWith(prefix) ? recalled.substring(prefix.length()) : recalled;
+        keep(without(KEYS));
+        append(
+                KEYS,
+                key.getBytes(StandardCharsets.UTF_8)); // a message's recall is found by this key
+        append(RECALLED, (prefix + key).getBytes(StandardCharsets.UTF_8));
     }
 
     /**

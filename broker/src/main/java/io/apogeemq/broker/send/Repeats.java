@@ -27,7 +27,8 @@ final class Repeats {
      * @param onDedupThread takes a send that was handed over
      */
     boolean sortOut(Send send, RequestProcessor onDedupThread) {
-        send.deduplicates = send.claim.begin(send.topic, send.scope);
+        // A recall often has the key and the body of its message.
+        send.deduplicates = !send.properties.isRecall() && send.claim.begin(send.topic, send.scope);
         if (send.thread == Send.On.DEDUP) {
             compare(send);
             return true;

@@ -124,6 +124,31 @@ class TimersTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"A", "Orders+A"})
+    void aSecondTimerRecallsTheOneThatItNamesInItsOwnTopic(String name) {
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            broker.createTopic("Orders", 1, 6);
+            broker.createTopic("Other", 1, 6);
+            String due = "TIMER_DELIVER_MS\1" + (System.currentTimeMillis() + 600_000) + "\2";
+            broker.send("Orders", 0, due + "UNIQ_KEY\1A\2");
+
+            Answer recalled = broker.send("Orders", 0, due + "TIMER_DEL_UNIQKEY\1" + name);
+            broker.send("Other", 0, due + "TIMER_DEL_UNIQKEY\1" + name.replace('A', 'B'));
+            broker.send("Orders", 0, due + "UNIQ_KEY\1B\2");
+            await().until(() -> broker.maxOffset(TopicName.TIMER_WHEEL, 0) == 4);
+            broker.restartAfter(Duration.ofMinutes(11));
+
+            assertEquals(ResponseCode.SUCCESS, recalled.code(), recalled.remark());
+            MessageExt first = broker.pullStored("Orders", 0, 0).messages().get(0);
+            assertEquals("B", first.properties().getOr(PropertyKeys.UNIQUE_KEY, ""));
+            assertEquals(0, broker.maxOffset("Other", 0));
+            Answer tooLate = broker.send("Orders", 0, due + "TIMER_DEL_UNIQKEY\1B");
+            assertEquals(ResponseCode.MESSAGE_ILLEGAL, tooLate.code());
+            assertEquals(1, broker.maxOffset("Orders", 0));
+        }
+    }
+
     /** Message and recall are each put in the timer topic again if they wait for more than 48 hours. */
     @ParameterizedTest
     @ValueSource(ints = {0, 2, 10})

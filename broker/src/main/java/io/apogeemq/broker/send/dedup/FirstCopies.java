@@ -33,9 +33,11 @@ final class FirstCopies {
         this.halfCounts = halfCounts;
     }
 
-    /** The topic that the producer named. */
+    /** The topic that the producer named. A recall is no message of that topic. */
     static String sentTo(SourceRecord record) {
-        return waits(record) ? record.property(PropertyKeys.REAL_TOPIC) : record.topic();
+        return waits(record) && record.property(PropertyKeys.TIMER_DELETE_UNIQUE_KEY).isEmpty()
+                ? record.property(PropertyKeys.REAL_TOPIC)
+                : record.topic();
     }
 
     /** See {@link TopicRule#scope}. */

@@ -451,6 +451,21 @@ class RepeatedSendsTest {
     }
 
     @Test
+    void aTimerThatCancelsIsNeitherARepeatNorAFirstCopy() {
+        for (String topic : List.of(BY_KEY, BY_ID)) {
+            String message = "UNIQ_KEY=a KEYS=a" + TIMED;
+            Map<String, String> first = send(topic, 0, message);
+            Map<String, String> recall = send(topic, 0, message + " TIMER_DEL_UNIQKEY=a");
+            assertNotEquals(first, recall);
+
+            broker.restart();
+            Map<String, String> again = send(topic, 0, message);
+            assertNotEquals(first, again);
+            assertNotEquals(recall, again);
+        }
+    }
+
+    @Test
     void aRecalledMessageCanBeSentAgain() {
         Map<String, String> kept = send(BY_KEY, 0, "UNIQ_KEY=a KEYS=kept" + TIMED);
         Map<String, String> recalled = send(BY_KEY, 0, "UNIQ_KEY=b KEYS=now" + TIMED);
