@@ -21,6 +21,7 @@ import io.apogeemq.store.dispatch.LogReplay;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.file.TopicFolders;
 import io.apogeemq.store.flush.FlushBacklog;
 import io.apogeemq.store.loss.Losses;
 import io.apogeemq.store.query.AppendedRecords;
@@ -594,6 +595,10 @@ public final class MessageStore
         return closed.isEmpty()
                 ? new StoreState.Writable()
                 : new StoreState.NotWritable(closed.get().reason(), closed.get().detail());
+    }
+
+    public TopicFolders topicFolders() {
+        return new TopicFolders(parts.files, parts.layout);
     }
 
     /** File system for the small files of the broker, which can still be written on a full disk. */

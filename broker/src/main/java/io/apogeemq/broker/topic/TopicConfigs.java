@@ -27,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The topics of this broker and the version of the table; stored in {@code config/topics.json}.
@@ -201,7 +202,17 @@ public final class TopicConfigs implements StateTable {
         journal.change(() -> entriesForDeleted(unwanted));
     }
 
+    Stream<String> names() {
+        return topics.keySet().stream();
+    }
+
     List<StateEntry> entriesFor(Collection<TopicConfig> wanted) {
+        List<String> added =
+                wanted.stream()
+                        .map(TopicConfig::topicName)
+                        .filter(it -> !topics.containsKey(it))
+                        .toList();
+        dependents.forEach(it -> it.checkNew(added));
         List<StateEntry> entries = new ArrayList<>();
         for (TopicConfig topic : wanted) {
             entries.add(new StateEntry(NAME, topic.topicName(), TopicConfigJson.toJson(topic)));

@@ -10,6 +10,9 @@ public interface TopicDependent {
     /** May refuse an administrator's change of a topic that exists. */
     default void checkChange(TopicConfig present, TopicConfig wanted) {}
 
+    /** May refuse the names of topics that are to be created together. */
+    default void checkNew(List<String> names) {}
+
     /** Why the topic may have another permission than usual, as the end of a sentence; usually empty. Any thread asks. */
     default String whyRestricted(String topic) {
         return "";

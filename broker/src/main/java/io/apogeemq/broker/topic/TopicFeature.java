@@ -71,6 +71,9 @@ public final class TopicFeature {
         system = new SystemTopics(host.identity(), rules);
         configs = CONFIGS.in(host, () -> TopicConfigs.open(state.journal(), host.clock()));
         deletions = DELETIONS.in(host, () -> TopicDeletions.open(state.journal(), configs, store));
+        if (!host.hasPredecessor()) {
+            configs.addDependent(new FolderNames(configs, store.topicFolders()));
+        }
         configs.beginRole(state.holdings());
         light = new LightTopics(configs, store.lightQueues());
         host.guard().useParents(light::parentOf);

@@ -84,7 +84,7 @@ final class Servers implements AutoCloseable {
             caller = machine.client();
             stops.push(caller::close);
         } catch (RuntimeException | Error e) {
-            close();
+            closeAfter(e);
             throw e;
         }
     }
@@ -130,9 +130,20 @@ final class Servers implements AutoCloseable {
         if (stop != null) {
             try {
                 stop.run();
-            } finally {
-                close();
+            } catch (RuntimeException | Error e) {
+                closeAfter(e);
+                throw e;
             }
+            close();
+        }
+    }
+
+    /** The first failure is the cause of later ones, which must not hide it. */
+    private void closeAfter(Throwable first) {
+        try {
+            close();
+        } catch (RuntimeException | Error later) {
+            first.addSuppressed(later);
         }
     }
 

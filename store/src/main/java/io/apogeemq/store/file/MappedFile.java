@@ -155,8 +155,7 @@ public final class MappedFile {
 
     /** Durably zeroes everything from a position on. Nobody else may use the file. */
     public void cut(int position) throws IOException {
-        file.setLength(position);
-        file.setLength(fileBytes);
+        file.zeroFrom(position, fileBytes);
         file.force();
     }
 

@@ -15,6 +15,12 @@ public interface StoreFile extends AutoCloseable {
     /** Truncates the file, or extends it with a hole. */
     void setLength(long bytes) throws IOException;
 
+    /** Zeroes a file of this length from a position on, also while it is mapped. */
+    default void zeroFrom(long position, long length) throws IOException {
+        setLength(position);
+        setLength(length);
+    }
+
     /**
      * Reads from a position until the buffer is full or the file ends; returns the number of bytes.
      */

@@ -19,7 +19,7 @@ public interface StoreFiles extends DurableFiles {
 
     /** The local file system. */
     static StoreFiles onDisk() {
-        return new DiskFiles();
+        return WindowsFiles.IS_NEEDED ? new WindowsFiles(new DiskFiles()) : new DiskFiles();
     }
 
     /** Opens an existing file for reading and writing. */

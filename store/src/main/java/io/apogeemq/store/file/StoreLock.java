@@ -63,9 +63,13 @@ final class StoreLock implements Closeable {
         }
     }
 
-    private static String holder(FileChannel channel) throws IOException {
+    private static String holder(FileChannel channel) {
         ByteBuffer text = ByteBuffer.allocate(32);
-        channel.read(text, 0);
+        try {
+            channel.read(text, 0);
+        } catch (IOException e) {
+            return "unknown"; // Windows lets nobody else read a locked byte
+        }
         return new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).trim();
     }
 

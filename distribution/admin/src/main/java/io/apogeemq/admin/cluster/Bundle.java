@@ -86,6 +86,7 @@ final class Bundle implements AutoCloseable {
         this.file = file;
         this.admin = AdminClient.over(client.connections(), TIMEOUT);
         this.inspections = new Inspections(client.connections(), TIMEOUT);
+        boolean isPosix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
         var ownerOnly =
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
         var options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -93,7 +94,9 @@ final class Bundle implements AutoCloseable {
             this.zip =
                     new ZipOutputStream(
                             Channels.newOutputStream(
-                                    Files.newByteChannel(file, options, ownerOnly)));
+                                    isPosix
+                                            ? Files.newByteChannel(file, options, ownerOnly)
+                                            : Files.newByteChannel(file, options)));
         } catch (FileAlreadyExistsException e) {
             throw new CommandFailed(
                     "'" + file + "' exists; remove it, or name another file after --bundle");
