@@ -26,7 +26,7 @@ record Known(String row, String step, String apache, String ours) {
                             ""),
                     new Known(
                             "A property that only brokers and consumers set, such as `MAX_OFFSET` or `TIMER_OUT_MS`",
-                            "send (a count of inner messages|an order to delete a past timer)",
+                            "send a count of inner messages",
                             "13",
                             "0"),
                     new Known(
@@ -180,8 +180,8 @@ record Known(String row, String step, String apache, String ours) {
                     new Known(
                             "The committed offset of a group that pops",
                             "offset after pops",
-                            "0 offset=\\d+",
-                            "0 offset=\\d+"),
+                            "behind all that was popped",
+                            "at the first open message"),
                     new Known(
                             "A new invisible time for a receipt that holds no message",
                             "change (too late|of an acknowledged orderly message)",
@@ -210,7 +210,11 @@ record Known(String row, String step, String apache, String ours) {
                             "1",
                             "0"),
                     // gRPC
-                    new Known("The settings of a consumer", "settings of a .*", ".*lite.*", ""),
+                    new Known(
+                            "The settings of a consumer",
+                            "settings of a (SIMPLE|PUSH)_CONSUMER",
+                            "(settings\\.)?subscription\\.(lite_subscription_quota|max_lite_topic_size)=\\d+",
+                            ""),
                     new Known(
                             "A topic without `message.type`",
                             "route of .*-untyped",

@@ -28,8 +28,18 @@ final class PlainPopPlay extends PoppingPlay {
             }
         }
         held.addAll(popped(pop(32, "expType", "TAG", "exp", filter)));
-        seen.see("offset after pops", committed(group, topic, 0));
+        seen.see("offset after pops", placeOfOffset());
         letOpenOnesReturn();
+    }
+
+    /** The last pop has reached the end of the queue. */
+    private String placeOfOffset() {
+        String answer = committed(group, topic, 0);
+        if (answer.equals("0 offset=" + end(topic, 0))) {
+            return "behind all that was popped";
+        }
+        long firstOpen = held.stream().mapToLong(it -> it.receipt().queueOffset()).min().orElse(-1);
+        return answer.equals("0 offset=" + firstOpen) ? "at the first open message" : answer;
     }
 
     private void popSome() {

@@ -37,6 +37,7 @@ final class WaitingPlay extends Play {
                     "delayed send " + queue,
                     answer.show("queueId") + " " + answer.fields().containsKey("recallHandle"));
         }
+        String cancelled = cancelTimers();
         MessageExt failed =
                 read(
                         topic,
@@ -49,6 +50,7 @@ final class WaitingPlay extends Play {
 
         Map<String, MessageExt> arrived = new LinkedHashMap<>();
         arrived.put("committed message", transactions());
+        seen.see("the first timer that is not cancelled", body(read(cancelled, 0, 0)));
         for (int queue = 0; queue < delays.size(); queue++) {
             arrived.put(
                     "message delayed by " + delays.get(queue).replaceAll("=.*", ""),
@@ -176,5 +178,18 @@ final class WaitingPlay extends Play {
                 topic,
                 "originMsgId",
                 message.msgId());
+    }
+
+    /** Sends two timers and cancels the first with a third; returns their topic. */
+    private String cancelTimers() {
+        String timers = topic("cancelled", 1);
+        long due = System.currentTimeMillis() + 8000;
+        new Send(timers, 0, "cancelled").with("UNIQ_KEY", "AB", "TIMER_DELIVER_MS", due).go();
+        Send cancel =
+                new Send(timers, 0, "cancels")
+                        .with("TIMER_DEL_UNIQKEY", timers + "+AB", "TIMER_DELIVER_MS", due);
+        seen.see("cancel a timer", cancel.go().code());
+        new Send(timers, 0, "kept").with("TIMER_DELIVER_MS", due + 1000).go();
+        return timers;
     }
 }
