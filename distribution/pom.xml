@@ -137,6 +137,8 @@
                             <appendAssemblyId>false</appendAssemblyId>
                             <attach>false</attach>
                             <tarLongFileMode>posix</tarLongFileMode>
+                            <!-- The zip takes the jars as they are, which costs little time. -->
+                            <recompressZippedFiles>false</recompressZippedFiles>
                             <descriptors>
                                 <descriptor>src/main/assembly/${assembled}.xml</descriptor>
                             </descriptors>

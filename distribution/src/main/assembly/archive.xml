@@ -6,6 +6,7 @@
     <formats>
         <format>dir</format>
         <format>tar.gz</format>
+        <format>zip</format>
     </formats>
     <baseDirectory>apogeemq-${project.version}</baseDirectory>
     <componentDescriptors>

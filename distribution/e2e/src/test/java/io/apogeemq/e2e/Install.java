@@ -3,6 +3,7 @@ package io.apogeemq.e2e;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -83,6 +84,19 @@ public final class Install {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot unpack into '" + folder + "'", e);
         }
+    }
+
+    /** Unpacks the zip, which users of Windows take. */
+    public static Install fromZip(Path folder) throws IOException {
+        try (var zip =
+                        FileSystems.newFileSystem(
+                                Path.of(archive().toString().replace(".tar.gz", ".zip")));
+                Stream<Path> entries = Files.walk(zip.getPath("/"))) {
+            for (Path entry : entries.toList()) {
+                Files.copy(entry, Path.of(folder.toString(), entry.toString()));
+            }
+        }
+        return existingIn(folder);
     }
 
     private static Install existingIn(Path folder) throws IOException {

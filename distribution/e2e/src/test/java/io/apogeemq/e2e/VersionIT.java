@@ -19,7 +19,7 @@ class VersionIT {
         String version = home.getFileName().toString().replace("apogeemq-", "") + commit();
         List<Path> programs;
         try (Stream<Path> files = Files.list(home.resolve("bin"))) {
-            programs = files.filter(it -> !it.toString().endsWith(".sh")).toList();
+            programs = files.filter(it -> !it.toString().matches(".*\\.(sh|cmd)")).toList();
         }
         Path folder = Install.folderFor(VersionIT.class);
 
