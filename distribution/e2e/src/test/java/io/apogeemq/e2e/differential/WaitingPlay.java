@@ -187,7 +187,7 @@ final class WaitingPlay extends Play {
         new Send(timers, 0, "cancelled").with("UNIQ_KEY", "AB", "TIMER_DELIVER_MS", due).go();
         Send cancel =
                 new Send(timers, 0, "cancels")
-                        .with("TIMER_DEL_UNIQKEY", timers + "+AB", "TIMER_DELIVER_MS", due);
+                        .with("TIMER_DEL_UNIQKEY", "AB", "TIMER_DELIVER_MS", due);
         seen.see("cancel a timer", cancel.go().code());
         new Send(timers, 0, "kept").with("TIMER_DELIVER_MS", due + 1000).go();
         return timers;

@@ -46,8 +46,8 @@ class WindowsIT {
     @BeforeAll
     static void unpack() throws IOException {
         folder = Install.folderFor(WindowsIT.class);
-        wine = new Wine(folder);
-        install = Install.fromZip(folder.resolve("My Programs"));
+        install = Install.fromZip(folder.resolve("My Programs (x86)"));
+        wine = new Wine(folder, install.home().resolve("bin"));
     }
 
     @AfterEach
@@ -96,22 +96,22 @@ class WindowsIT {
     @Test
     void theScriptsRunAClusterThatRefusesNamesWithoutAFolder() throws IOException {
         awaitBoot(
-                script(
+                wine.script(
                         "mqnamesrv",
                         "listenPort=" + nameServerPort,
                         "bindAddress=127.0.0.1",
                         "metricsExporterType=DISABLE"));
-        awaitBoot(script("mqbroker", "-n", nameServer, "-c", settings()));
+        awaitBoot(wine.script("mqbroker", "-n", nameServer, "-c", settings()));
 
         assertEnds(
                 0,
                 "(ApogeeMQ) " + install.home().getFileName().toString().replace("apogeemq-", ""),
-                script("mqadmin", "--version"));
-        assertEnds(5, "is in use", script("mqbroker", "-c", settings(), "listenPort=0"));
+                wine.script("mqadmin", "--version"));
+        assertEnds(5, "is in use", wine.script("mqbroker", "-c", settings(), "listenPort=0"));
         assertEnds(
                 0,
                 "Orders",
-                script(
+                wine.script(
                         "mqadmin",
                         "updateTopic",
                         "-n",
@@ -137,7 +137,7 @@ class WindowsIT {
         assertEnds(
                 0,
                 "Orders",
-                script(
+                wine.script(
                         "mqadmin",
                         "deleteTopic",
                         "-n",
@@ -197,7 +197,7 @@ class WindowsIT {
 
     private void startStandalone(int retentionHours) throws IOException {
         awaitBoot(
-                script(
+                wine.script(
                         "mqstandalone",
                         "-n",
                         Integer.toString(nameServerPort),
@@ -230,10 +230,6 @@ class WindowsIT {
                         "diskSpaceWarningLevelRatio=100",
                         "deleteWhen=" + allHours);
         return Wine.path(Files.write(folder.resolve("my broker.conf"), lines));
-    }
-
-    private static OsProcess script(String name, String... arguments) {
-        return wine.script(install.script(name + ".cmd"), arguments);
     }
 
     private static void awaitBoot(OsProcess server) {

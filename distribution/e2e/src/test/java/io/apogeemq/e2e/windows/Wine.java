@@ -16,12 +16,15 @@ final class Wine {
     private final Map<String, String> environment;
     private int started;
 
-    Wine(Path folder) {
+    /** @param scripts a folder for the PATH */
+    Wine(Path folder, Path scripts) {
         this.folder = folder;
         this.environment =
                 Map.of(
                         "WINEPREFIX",
                         folder.resolve("wine").toString(),
+                        "WINEPATH",
+                        path(scripts),
                         "WINEDEBUG",
                         "-all",
                         "WINEDLLOVERRIDES",
@@ -38,8 +41,8 @@ final class Wine {
         return start(List.of(wine.toString(), java.toString()), arguments);
     }
 
-    OsProcess script(Path script, String... arguments) {
-        return start(List.of(wine.toString(), "cmd", "/c", "call", path(script)), arguments);
+    OsProcess script(String name, String... arguments) {
+        return start(List.of(wine.toString(), "cmd", "/c", name + ".cmd"), arguments);
     }
 
     /** Kills every process of this Windows, and of no other. */
