@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.differential;
 
+import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.differential.Wire.Answer;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import java.util.ArrayList;
@@ -28,6 +29,8 @@ final class PlainPopPlay extends PoppingPlay {
             }
         }
         held.addAll(popped(pop(32, "expType", "TAG", "exp", filter)));
+        // Apache's broker may commit a moment after its answer.
+        Deadline.await(() -> !placeOfOffset().contains("offset="), this::placeOfOffset);
         seen.see("offset after pops", placeOfOffset());
         letOpenOnesReturn();
     }
