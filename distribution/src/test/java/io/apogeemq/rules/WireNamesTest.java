@@ -51,6 +51,7 @@ class WireNamesTest {
         var importer =
                 new ClassFileImporter()
                         .withImportOption(new ImportOption.DoNotIncludeTests())
+                        .withImportOption(location -> !location.contains("-tests.jar"))
                         .withImportOption(WireNamesTest::mayBeBound);
         for (JavaClass type : importer.importPackages("io.apogeemq")) {
             if (type.isRecord()
