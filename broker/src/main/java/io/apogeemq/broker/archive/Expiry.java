@@ -41,16 +41,18 @@ final class Expiry {
     private final StateJournal journal;
     private final Archive archive;
     private final Unarchived unarchived;
+    private final ForeignObjects foreign;
     private final Map<String, NextExpiry> next = new HashMap<>(); // by folder
     private List<Chain> due = List.of(); // as they were when the log ended at dueAt
     private long dueAt;
     private long countedNanos; // the waits in the table include the time up to here
 
-    Expiry(Core core, Archive archive, Unarchived unarchived) {
+    Expiry(Core core, Archive archive, Unarchived unarchived, ForeignObjects foreign) {
         this.host = core.host();
         this.journal = core.state().journal();
         this.archive = archive;
         this.unarchived = unarchived;
+        this.foreign = foreign;
         this.countedNanos = host.clock().nanoTime();
     }
 
@@ -171,8 +173,16 @@ final class Expiry {
                                         < end.applyAsLong(id));
     }
 
-    private void dropIfUnused(Chain chain) {
-        if (chain.isDeleted() || !unarchived.topics().containsKey(chain.topic())) {
+    /** Only its chain tells the leftovers of a deleted topic from the last copies of a later one with that name. */
+    private boolean hasLeftovers(Chain chain) throws IOException {
+        return foreign.found().stream().anyMatch(it -> it.folder().equals(chain.folder()))
+                || !foreign.objectsIn(chain.folder()).isEmpty();
+    }
+
+    private void dropIfUnused(Chain chain) throws IOException {
+        if (chain.isDeleted()
+                ? !hasLeftovers(chain)
+                : !unarchived.topics().containsKey(chain.topic())) {
             journal.change(
                     () ->
                             archive.chains.inFolder(chain.folder()).filter(chain::equals).stream()

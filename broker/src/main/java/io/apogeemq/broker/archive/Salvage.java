@@ -5,6 +5,7 @@ import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.common.topic.Retention;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicType;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.archive.DamagedObject;
@@ -151,13 +152,26 @@ final class Salvage {
     private void replaceDamaged(String name, List<Loss> damage) throws IOException {
         try {
             ObjectIndex object = archive.reader.index(name);
-            if (damage.stream()
-                    .anyMatch(it -> it.from() < object.logTo() && object.logFrom() < it.to())) {
+            if (!isFifo(object.topic())
+                    && damage.stream()
+                            .anyMatch(
+                                    it ->
+                                            it.from() < object.logTo()
+                                                    && object.logFrom() < it.to())) {
                 copy(object, this::hasEntry);
             }
         } catch (DamagedObject | NoSuchFileException e) {
             log.warn("a foreign object can't be read object={}", name, e);
         }
+    }
+
+    /** An old message behind newer ones may do more harm there than its absence, so an operator decides. */
+    private boolean isFifo(String topic) {
+        return core.topics()
+                .configs()
+                .find(topic)
+                .filter(it -> it.type() == TopicType.FIFO)
+                .isPresent();
     }
 
     /** Its queue entry proves that a record is of this log, and not of another history or a deleted topic. */

@@ -63,7 +63,7 @@ final class Upkeep {
         this.core = core;
         this.host = core.host();
         this.archive = archive;
-        this.expiry = new Expiry(core, archive, unarchived);
+        this.expiry = new Expiry(core, archive, unarchived, foreign);
         this.retentions = new RaisedRetentions(archive);
         this.foreign = foreign;
         this.missing = missing;

@@ -147,6 +147,32 @@ class ArchiveUpkeepTest {
     }
 
     @Test
+    void theLeftoversOfADeletedTopicNeverGetIntoItsSuccessor() throws IOException {
+        broker.send("T", 0, 1, 10);
+        broker.awaitArchived("T");
+        Files.delete(archive.resolve(broker.files().get(0)));
+        until(() -> !broker.status().foreign().isEmpty());
+        broker.awaitArchived("T");
+        broker.delete("T");
+        broker.create("T", 2, "+retention=10d");
+        broker.send("T", 0, 1, 10);
+        broker.set("archiveDeleteDelay=0");
+
+        // This topic is forgotten only after the first one could have been.
+        broker.create("U", 1, "+retention=10d");
+        broker.send("U", 0, 1, 10);
+        broker.awaitArchived("U");
+        broker.delete("U");
+        until(() -> broker.status().topics().stream().noneMatch(it -> it.topic().equals("U")));
+
+        String refusal = broker.change("adopt", folder).remark();
+
+        assertTrue(refusal.contains("topic 'T' exists"), refusal);
+        succeeds(broker.change("remove", folder));
+        until(() -> broker.status().topics().size() == 1);
+    }
+
+    @Test
     void anAdoptionUndoesADeletion() throws IOException {
         broker.delete("T");
 
