@@ -186,11 +186,39 @@ public final class LogTruncation {
                         clock);
     }
 
-    /** As {@link #afterCrash}, after a {@link RecentCut}: the queues may have ended anywhere behind the committed offsets. */
-    LogTruncation afterEarlierCut(MessageStore store) {
-        LogTruncation watch = afterCrash(store);
+    /** A watch from where the queues ended at a {@link RecentCut}. Groups are trusted only up to their commits. */
+    LogTruncation afterEarlierCut(MessageStore store, long cutAt) {
+        Map<String, SortedMap<Integer, Long>> lower =
+                ends(store, Optional.of(ends).filter(it -> isWatching));
+        lower.forEach(
+                (topic, queues) ->
+                        queues.replaceAll(
+                                (id, end) -> Math.min(end, endAtCut(store, topic, id, cutAt))));
+        var watch =
+                new LogTruncation(
+                        isWatching ? watchTime : RecentCut.KEPT_TIME,
+                        lower,
+                        lightEnds,
+                        offsets,
+                        consumers,
+                        clock);
         watch.followsCut = true;
         return watch;
+    }
+
+    /** A stopped broker keeps its mark for any time. That must not send clients without commits back by days. */
+    private static long endAtCut(MessageStore store, String topic, int queueId, long cutAt) {
+        if (topic.equals(LOG_END)) {
+            return cutAt;
+        }
+        long now = store.maxOffset(topic, queueId);
+        long then = store.storedQueues().endAt(topic, queueId, cutAt);
+        boolean isLongAgo =
+                then < now
+                        && store.storeTimestamp(topic, queueId, now - 1)
+                                        - store.storeTimestamp(topic, queueId, then)
+                                > UNCOMMITTED_WATCH_TIME.toMillis();
+        return isLongAgo ? now : then;
     }
 
     /** The clock may be wrong after a power cut, in either direction. */

@@ -45,6 +45,7 @@ import io.apogeemq.store.MessageStore;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
@@ -273,10 +274,10 @@ public final class OffsetFeature {
                         && table.isAheadOfStore(it -> topics.configs().find(it).isPresent());
         boolean mayBeShort = takeover.mayBeShort() || areGroupsAhead;
         var cut = new RecentCut(store);
-        boolean followsCut = host.isMaster() && cut.isMarked();
+        OptionalLong earlierCut = cut.find();
         // A new replica set also begins as if it were short.
         if (areGroupsAhead || (mayBeShort && store.offsets().max() > 0)) {
-            cut.mark();
+            cut.mark(store.offsets().max());
         }
         host.every(EXPIRY_INTERVAL, "cut-expiry", () -> cut.expire(host.clock().nanoTime()));
         var opened =
@@ -288,8 +289,8 @@ public final class OffsetFeature {
                         consumers,
                         mayBeShort,
                         host.clock());
-        if (followsCut) {
-            return opened.afterEarlierCut(store);
+        if (host.isMaster() && earlierCut.isPresent()) {
+            return opened.afterEarlierCut(store, earlierCut.getAsLong());
         }
         return takeover.distrustsCrashes() && store.hadCrashed()
                 ? opened.afterCrash(store)

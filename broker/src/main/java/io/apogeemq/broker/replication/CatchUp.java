@@ -100,7 +100,7 @@ public final class CatchUp {
                     e.getMessage());
         }
         if (store.offsets().max() > before) {
-            new RecentCut(store).mark(); // a standby does not say whether that part has one
+            new RecentCut(store).mark(before); // a standby does not say whether that part has one
             log.warn(
                     "the end of the log was lost, and is fetched from the standby bytes={}",
                     store.offsets().max() - before);

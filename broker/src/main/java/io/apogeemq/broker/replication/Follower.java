@@ -258,7 +258,7 @@ public final class Follower implements AutoCloseable {
                         ? Standbys.CHOICE
                         : "To keep them, stop that master and make this broker the master."
                                 + " To give them up, stop this broker, "
-                                + (link.hasLost()
+                                + (link.hasLost() && !link.isSynchronous()
                                         ? "move its store away"
                                         : "delete '" + file.path() + "'")
                                 + ", and start it";
@@ -274,10 +274,12 @@ public final class Follower implements AutoCloseable {
 
     /** A standby gets only confirmed bytes. The offset itself may be the end of a filler. */
     private long confirmedEnd() {
+        ConfirmedFile file = store.replicaLog().knownConfirmed();
+        boolean isGivenUp = link.isSynchronous() && !store.smallFiles().exists(file.path());
         long below =
-                site.isStandby() || link.hasLost()
+                site.isStandby() || (link.hasLost() && !isGivenUp)
                         ? store.offsets().max()
-                        : store.replicaLog().knownConfirmed().offset();
+                        : file.offset();
         return store.replicaLog().lastRecord(below).map(RecordMark::endOffset).orElse(0L);
     }
 

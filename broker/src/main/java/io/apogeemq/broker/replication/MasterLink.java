@@ -47,6 +47,7 @@ final class MasterLink implements AutoCloseable {
     private boolean asksToDiscard;
     private long masterStart;
     private boolean hasLost;
+    private long cutAt = -1; // negative: its log was not cut lately
     private byte[] masterEpochs; // from its last answer
     private volatile Link link; // null: not connected
 
@@ -149,9 +150,7 @@ final class MasterLink implements AutoCloseable {
         masterStart = answer.logStart();
         takesProof = answer.takesProof();
         hasLost = response.fields().booleanOr(Replication.HAS_LOST_FIELD, false);
-        if (response.fields().booleanOr(RecentCut.NAME, false)) {
-            new RecentCut(store).mark();
-        }
+        cutAt = response.fields().longOr(RecentCut.NAME, -1);
         asksToDiscard = response.fields().booleanOr(Standbys.DISCARD_FIELD, false);
         return answer;
     }
@@ -161,7 +160,7 @@ final class MasterLink implements AutoCloseable {
         return masterStart;
     }
 
-    /** Whether an asynchronous master lacks our tail for another reason than a failover or a power cut. */
+    /** Whether the master lacks our tail for another reason than a failover or a power cut. */
     boolean hasLost() {
         return hasLost;
     }
@@ -180,6 +179,9 @@ final class MasterLink implements AutoCloseable {
     LogReceiver connect(LogComparison.Result.Follow admitted) throws IOException {
         if (epochs.isPresent() && isMasterOurs) {
             epochs.get().copy(BrokerEpochs.fromJson(masterEpochs));
+        }
+        if (cutAt >= 0) {
+            new RecentCut(store).mark(cutAt);
         }
         if (isSynchronous) {
             store.replicaLog().knownConfirmed().create();

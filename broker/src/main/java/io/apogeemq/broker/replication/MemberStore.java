@@ -153,7 +153,7 @@ public final class MemberStore implements AutoCloseable {
 
     /** Opens the store for a master's log. */
     public void openAsSlave() throws IOException {
-        openRepaired();
+        openRepaired(false);
         store.follow();
         markReplicated();
         if (config.isElected()) {
@@ -174,17 +174,18 @@ public final class MemberStore implements AutoCloseable {
             requireNotWiped();
             return;
         }
-        long flushed = closed.flushedOffset();
+        long safeEnd =
+                Math.max(closed.flushedOffset(), isSynchronous ? closed.confirmedOffset() : 0);
         boolean hadPowerCut = closed.hadPowerCut();
         var ends = new LogEnds(files, config.configDir());
         if (hadPowerCut) {
             ends.expect(LogEnds.Cause.FAILOVER);
         }
-        openRepaired();
+        openRepaired(isSynchronous);
         boolean endsInDamage = endsInDamage();
         markDamagedEnd();
         truncateLostEnd();
-        if (store.offsets().max() < flushed || (endsInDamage && !hadPowerCut)) {
+        if (store.offsets().max() < safeEnd || (endsInDamage && !hadPowerCut)) {
             ends.expect(LogEnds.Cause.LOSS);
         }
         if (isSynchronous && lacksNameServers && (isIncomplete || store.offsets().max() == 0)) {
@@ -214,7 +215,7 @@ public final class MemberStore implements AutoCloseable {
     /** Consumers may have read what recovery has just removed, and the next start would see no trace of that. */
     private void markDamagedEnd() {
         if (endsInDamage() || store.damage().hasTornEnd()) {
-            new RecentCut(store).mark();
+            new RecentCut(store).mark(store.offsets().max());
         }
     }
 
@@ -248,32 +249,39 @@ public final class MemberStore implements AutoCloseable {
         return new GroupMembers(current.identity(), current.nameServers(), client, machine.clock());
     }
 
-    /** After a crash, records can be missing between others. The other copies are asked for them before anything is cut. */
-    private void openRepaired() throws IOException {
+    /**
+     * After a crash, records can be missing between others. The other copies are asked for them before anything is cut.
+     *
+     * @param isSyncMaster then a hole that no slave can fill was never confirmed. Any other flushed log keeps its holes.
+     */
+    private void openRepaired(boolean isSyncMaster) throws IOException {
         confirmedAtStart = closed.confirmedOffset();
         repairer.restoreFiles();
         boolean hadPowerCut = closed.hadPowerCut();
         boolean hasHole = closed.hasHole();
-        if ((hadPowerCut || hasHole) && !config.store().flush().isSync()) {
+        boolean isSyncFlush = config.store().flush().isSync();
+        if ((hadPowerCut || hasHole) && !isSyncFlush) {
             markIncomplete();
         }
         if (hasHole) {
-            // A volume that is mounted again passes for a power cut, so this may be damage too.
+            // This may be damage too, and a power cut may have set the confirmed offset back.
+
             repairer.repairClosed(
-                    closed.wholeBelow(), hadPowerCut ? confirmedAtStart - 1 : Long.MAX_VALUE);
+                    closed.wholeBelow(),
+                    hadPowerCut && !isSyncFlush ? confirmedAtStart - 1 : Long.MAX_VALUE);
             hasHole = closed.hasHole();
         }
-        if (hasHole && (!hadPowerCut || closed.wholeBelow() < confirmedAtStart)) {
+        if (hasHole) {
             markIncomplete();
         }
         // A hole that no power cut explains is damage, and only this log may have the rest.
-        if (hadPowerCut) {
+        if (hadPowerCut && (!hasHole || !isSyncFlush || isSyncMaster)) {
             long whole =
                     hasHole ? closed.wholeFrom(closed.behindChangedBytes()) : closed.wholeBelow();
             if (hasHole && !mayCutAtHole(whole)) {
                 whole = closed.wholeFrom(confirmedAtStart);
             }
-            if (hasHole && !config.store().flush().isSync()) {
+            if (hasHole && !isSyncFlush) {
                 new LossesAtStart(files, layout, machine.clock()).beforeCutAt(whole);
             }
             closed.truncate(whole);

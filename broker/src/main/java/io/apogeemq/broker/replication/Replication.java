@@ -31,6 +31,7 @@ import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Supplier;
@@ -60,7 +61,7 @@ public final class Replication implements AutoCloseable {
     private final Machine machine;
     private final int epoch;
     private final boolean isSynchronous;
-    private final Optional<LogEnds> ends; // of an asynchronous master
+    private final Optional<LogEnds> ends; // of a configured master
     private final Optional<LogEpochs> epochs;
     private final Tickets tickets;
     private final ReplicaGate gate;
@@ -89,7 +90,7 @@ public final class Replication implements AutoCloseable {
         this.epochs = epochs;
         this.isSynchronous = config.isSynchronous();
         this.ends =
-                isSynchronous || epochs.isPresent()
+                epochs.isPresent()
                         ? Optional.empty()
                         : host.onMaster(() -> new LogEnds(store.smallFiles(), host.configDir()));
         this.tickets = new Tickets(epochs.isPresent());
@@ -282,13 +283,14 @@ public final class Replication implements AutoCloseable {
                         && hasLost(
                                 shared < marks.size()
                                         ? marks.get(shared).endOffset()
-                                        : mine.firstOffset());
-        boolean wasCut = new RecentCut(store).isMarked();
+                                        : mine.firstOffset(),
+                                header.logEnd());
+        OptionalLong cut = new RecentCut(store).find();
         reply.succeed(
                 out -> {
                     answer.write(out);
                     out.put(HAS_LOST_FIELD, hasLost);
-                    out.put(RecentCut.NAME, wasCut);
+                    cut.ifPresent(it -> out.put(RecentCut.NAME, it));
                     if (site.maySlavesDiscard()) {
                         out.put(Standbys.DISCARD_FIELD, true);
                     }
@@ -297,16 +299,33 @@ public final class Replication implements AutoCloseable {
                         .orElse(new byte[0]));
     }
 
-    /** An asynchronous master may lack what a failover or a power cut has taken, and nothing else. */
-    private boolean hasLost(long from) {
+    /**
+     * Whether a replica's tail may be the last copy of a part of this log. The replica's confirmed offset can't tell:
+     * that one lags, and a power cut sets it back.
+     */
+    private boolean hasLost(long from, long replicaEnd) {
+        long to = Math.min(replicaEnd, store.offsets().max());
+        if (epochs.isPresent()) {
+            return isDamaged(
+                    from,
+                    epochs.get().all().stream()
+                            .mapToLong(it -> it.startOffset())
+                            .filter(it -> it >= from)
+                            .reduce(to, Math::min));
+        }
         if (ends.isEmpty()) {
             return false;
         }
-        LogEnds.Start start = ends.get().firstFrom(from).orElse(null);
-        if (start == null || start.cause() != LogEnds.Cause.FAILOVER) {
-            return true;
-        }
-        long to = Math.min(start.logEnd(), from + MAX_VERIFIED_BYTES);
+        LogEnds.Start start =
+                ends.get().firstFrom(from).orElse(new LogEnds.Start(to, LogEnds.Cause.RESTART));
+        // A synchronous slave that has led in between may have a tail that was never confirmed.
+        return start.cause() == LogEnds.Cause.LOSS
+                || (start.cause() == LogEnds.Cause.RESTART && !isSynchronous)
+                || isDamaged(from, Math.min(to, start.logEnd()));
+    }
+
+    private boolean isDamaged(long from, long end) {
+        long to = Math.min(end, from + MAX_VERIFIED_BYTES);
         try {
             return from < to && store.repairs().damageBetween(from, to).isPresent();
         } catch (IOException e) {

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sequences that few seeds of {@link MishapsTest} play. After each, the cluster must heal and keep the same promises. */
 class ScriptedMishapsTest {
@@ -211,6 +211,30 @@ class ScriptedMishapsTest {
     }
 
     @Test
+    void onlyAnOperatorAppendsOldMessagesToAFifoTopic() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                it -> {
+                    assertTrue(
+                            it.deployment.run(
+                                    it.deployment.active(),
+                                    "updateTopic -r 1 -w 1 -t KEPT -a +message.type=FIFO"));
+                    long second = it.fillLog(2);
+                    it.fillLog(4);
+                    it.traffic.stop();
+                    it.mishaps.loseObject(it.copies.objects().get(0));
+                    it.mishaps.damage(it.deployment.master(), LOST_FILE, second, 0, 0);
+                    it.pass(6);
+
+                    List<String> stored =
+                            it.copies.inLog(it.deployment.master()).stream()
+                                    .filter(name -> name.startsWith("K"))
+                                    .toList();
+                    assertEquals(stored.stream().sorted().toList(), stored);
+                });
+    }
+
+    @Test
     void aVanishedObjectCostsNoLaterMessageThatIsDamagedInTheLog() {
         MishapScenario.play(
                 new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
@@ -293,11 +317,15 @@ class ScriptedMishapsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aConsumerLearnsOfReusedOffsetsAfterAnotherStartOrAFailover(boolean failsOver) {
+    @CsvSource({"false,false", "true,false", "false,true", "true,true"})
+    void aConsumerLearnsOfReusedOffsetsAfterAnotherStartOrAFailover(
+            boolean failsOver, boolean keepsOwnOffsets) {
         MishapScenario.play(
                 new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
                 it -> {
+                    if (keepsOwnOffsets) {
+                        it.traffic.keepOwnOffsets();
+                    }
                     it.traffic.stop();
                     BrokerHost master = it.deployment.master();
                     int end = Mishaps.usedBytes(master.log().get(0L));

@@ -48,6 +48,7 @@ final class Traffic {
     private long pausedUntil;
     private int sent;
     private boolean isStopped;
+    private int pullFlags = PullSysFlag.COMMIT_OFFSET | PullSysFlag.SUSPEND;
 
     Traffic(Deployment deployment, Ledger ledger) {
         this.time = deployment.time;
@@ -107,6 +108,11 @@ final class Traffic {
         return receipt.isPresent();
     }
 
+    /** The pulling consumer commits nothing, like a broadcasting one. Call before its first pull. */
+    void keepOwnOffsets() {
+        pullFlags = PullSysFlag.SUSPEND;
+    }
+
     void pauseConsumer(long nanos) {
         pausedUntil = time.now() + nanos;
     }
@@ -126,12 +132,7 @@ final class Traffic {
         }
         long offset = own.get(topic);
         Optional<RemotingCommand> answer =
-                call(
-                        Reader.request(
-                                Reader.GROUP,
-                                topic.name(),
-                                offset,
-                                PullSysFlag.COMMIT_OFFSET | PullSysFlag.SUSPEND));
+                call(Reader.request(Reader.GROUP, topic.name(), offset, pullFlags));
         answer.ifPresent(
                 it -> {
                     own.put(

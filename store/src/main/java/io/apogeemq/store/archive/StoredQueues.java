@@ -77,6 +77,25 @@ public final class StoredQueues {
         return queues.find(topic, queueId).map(ConsumeQueue::maxOffset).orElse(0L);
     }
 
+    /**
+     * Where a queue ended when the log ended at a physical offset; its start if it can't be read.
+     *
+     * @return {@link Long#MAX_VALUE} if the log has nothing of that queue
+     */
+    public long endAt(String topic, int queueId, long physicalOffset) {
+        ConsumeQueue queue = queues.find(topic, queueId).orElse(null);
+        if (queue == null) {
+            return Long.MAX_VALUE;
+        }
+        try {
+            return queue.lastPhysicalOffset() < physicalOffset
+                    ? queue.maxOffset()
+                    : queue.firstKept(physicalOffset, queue.minOffset(), queue.maxOffset());
+        } catch (IOException e) {
+            return queue.minOffset();
+        }
+    }
+
     /** The first record from a queue offset on, by its queue entry: it may be damaged. */
     public Optional<Place> first(String topic, int queueId, long queueOffset) {
         ConsumeQueue queue = queues.find(topic, queueId).orElse(null);

@@ -219,6 +219,9 @@ public final class Losses {
             for (Loss loss : file.all()) {
                 if (loss.to() <= end && isBack(loss)) {
                     file.remove(loss);
+                } else if (loss.state() == State.SUSPECTED && loss.cause() == Cause.DAMAGE) {
+                    file.remove(loss);
+                    commitLog.damage().sighted(loss.from()); // the review counts it
                 } else if (loss.state() == State.SUSPECTED) {
                     long from = end < loss.to() ? Math.max(end, loss.from()) : loss.from();
                     file.add(
@@ -232,7 +235,7 @@ public final class Losses {
                 }
             }
             isSettled = true;
-            file.trySave();
+            reviewOrLog();
         } finally {
             lock.unlock();
         }

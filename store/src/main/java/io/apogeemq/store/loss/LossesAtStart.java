@@ -116,10 +116,15 @@ public final class LossesAtStart {
         file.trySave();
     }
 
-    /** A hole that a power cut has left in a log which is flushed before each acknowledgement. */
-    public void excuseUnlessConfirmed(long from, long to) {
+    /**
+     * A hole that a power cut may have left in a log which is flushed before each acknowledgement.
+     *
+     * @param hasCopies then a lost write is usually repaired or truncated, and a hole that stays is reported
+     */
+    public void excuseUnlessConfirmed(long from, long to, boolean hasCopies) {
         if (from >= confirmed) {
-            file.add(Cause.DAMAGE, State.CLOSED, from, to, 0, Tally.NOTHING);
+            State state = hasCopies ? State.SUSPECTED : State.CLOSED;
+            file.add(Cause.DAMAGE, state, from, to, 0, new Tally(Map.of(), false));
             file.trySave();
         }
     }

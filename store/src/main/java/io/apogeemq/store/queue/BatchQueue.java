@@ -138,7 +138,7 @@ final class BatchQueue extends ConsumeQueue {
     // ---- reading
 
     @Override
-    long firstKept(long physicalOffset, long from, long to) throws IOException {
+    public long firstKept(long physicalOffset, long from, long to) throws IOException {
         long begin = firstUnit;
         long end = endUnit;
         long index = FirstKept.in(new UnitsOfLog(physicalOffset), begin, end);

@@ -207,7 +207,7 @@ public sealed class ConsumeQueue permits BatchQueue {
     }
 
     /** The first offset of a range whose record lies at a physical offset or behind it. */
-    long firstKept(long physicalOffset, long from, long to) throws IOException {
+    public long firstKept(long physicalOffset, long from, long to) throws IOException {
         return FirstKept.in(new EntriesOfLog(physicalOffset), from, to);
     }
 

@@ -605,16 +605,21 @@ public final class StoreOpener {
 
     /** Under SYNC_FLUSH, nobody was promised the records that a power cut has kept from the disk. */
     private void excuseLostWrites(Before before, LossesAtStart losses) throws IOException {
-        if (!config.isSyncFlush() || !before.afterPowerCut()) {
+        if (!config.isSyncFlush()
+                || !before.afterPowerCut()
+                || before.damage().skippedRanges().isEmpty()) {
             return;
         }
         var log = new FileCopy("this store", files, LogFile.of(files, layout.commitLogDir()));
+        long flushed =
+                log.flushedInTime(
+                        before.found().flushedOffset(),
+                        new RecordScanner(before.found()::checksumsFrom));
         for (DamageReport.Range hole : before.damage().skippedRanges()) {
             long from = hole.fromPhysicalOffset();
             long to = hole.toPhysicalOffset();
-            if (from >= before.found().flushedOffset()
-                    && log.mayBeLostWrite(from, to, config.commitLogFileBytes())) {
-                losses.excuseUnlessConfirmed(from, to);
+            if (from >= flushed && log.mayBeLostWrite(from, to, config.commitLogFileBytes())) {
+                losses.excuseUnlessConfirmed(from, to, repairer.copies().mayExist());
             }
         }
     }

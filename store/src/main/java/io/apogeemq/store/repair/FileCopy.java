@@ -1,6 +1,8 @@
 package io.apogeemq.store.repair;
 
 import io.apogeemq.store.commitlog.LogFile;
+import io.apogeemq.store.commitlog.LogWalk;
+import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
@@ -18,6 +20,7 @@ public record FileCopy(String name, StoreFiles files, List<LogFile> log) impleme
 
     private static final int PAGE_BYTES = 4096;
     private static final int SECTOR_BYTES = 512;
+    private static final long FLUSH_MILLIS = 1000;
 
     /** Whole records are written over zeros. So a lost write leaves only zeros of a record in some sector. */
     public boolean mayBeLostWrite(long from, long to, int fileBytes) throws IOException {
@@ -33,6 +36,38 @@ public record FileCopy(String name, StoreFiles files, List<LogFile> log) impleme
             at += length;
         }
         return false;
+    }
+
+    /**
+     * Up to where a log that is flushed after each write was on disk before a power cut. No write is still on its way
+     * when all those of a later second have arrived.
+     *
+     * @param from a record boundary below which that is known
+     */
+    public long flushedInTime(long from, RecordScanner scanner) throws IOException {
+        long flushed = from;
+        long intactFrom = -1;
+        long intactSinceMillis = 0;
+        try (LogWalk walk =
+                new LogWalk(
+                        files,
+                        log,
+                        LogWalk.Range.behind(from),
+                        scanner,
+                        stale -> false,
+                        bytes -> {})) {
+            for (LogWalk.Step step = walk.next(); step != LogWalk.Step.END; step = walk.next()) {
+                if (step != LogWalk.Step.RECORD) {
+                    intactFrom = -1;
+                } else if (intactFrom < 0) {
+                    intactFrom = walk.recordOffset();
+                    intactSinceMillis = scanner.storeTimestamp();
+                } else if (scanner.storeTimestamp() - intactSinceMillis > FLUSH_MILLIS) {
+                    flushed = intactFrom;
+                }
+            }
+        }
+        return flushed;
     }
 
     @Override

@@ -79,7 +79,7 @@ public final class Repairer {
         return counts;
     }
 
-    LogCopies copies() {
+    public LogCopies copies() {
         return copies;
     }
 

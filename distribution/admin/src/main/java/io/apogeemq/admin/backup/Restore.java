@@ -151,7 +151,8 @@ public final class Restore {
         // A slave that still runs must not lose what is newer than the backup.
         files.createMarker(config.configDir().resolve("isReplicated"));
         new LogEnds(files, config.configDir()).expect(LogEnds.Cause.LOSS);
-        new RecentCut(files, config.store().rootDir()).mark(); // the backup may have followed one
+        // The backup may have followed one.
+        new RecentCut(files, config.store().rootDir()).mark(RecentCut.SOMEWHERE);
         return damagedBytes;
     }
 
