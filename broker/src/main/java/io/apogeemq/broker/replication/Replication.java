@@ -327,7 +327,7 @@ public final class Replication implements AutoCloseable {
     private boolean isDamaged(long from, long end) {
         long to = Math.min(end, from + MAX_VERIFIED_BYTES);
         try {
-            return from < to && store.repairs().damageBetween(from, to).isPresent();
+            return from < to && store.repairs().hasDamage(from, to);
         } catch (IOException e) {
             return true; // what can't be read is damaged
         }

@@ -269,7 +269,12 @@ public final class LogRepairs implements AutoCloseable {
         return repairer.find(from, to - 1, to, new RecordScanner(checksumsFrom)).map(Damage::span);
     }
 
-    /** Where the last intact record begins that ends at or below an offset; else the log. */
+    /** Whether damage begins between a record boundary and any offset. */
+public boolean hasDamage(long from, long to) throws IOException {
+return repairer.find(from, to - 1, commitLog.writtenOffset(), new RecordScanner(checksumsFrom)).filter(it -> it.span().from() < to).isPresent();
+}
+
+/** Where the last intact record begins that ends at or below an offset; else the log. */
     private long recordBefore(long physicalOffset) {
         return records.lastRecord(physicalOffset)
                 .map(RecordMark::physicalOffset)
