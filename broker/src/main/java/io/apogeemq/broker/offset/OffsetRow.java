@@ -59,6 +59,14 @@ public record OffsetRow(String topic, String group, List<Cell> cells) {
         return of(key, List.of()).topic();
     }
 
+    static OffsetRow withoutOffsets(String key, List<Integer> queueIds) {
+        return of(
+                key,
+                queueIds.stream()
+                        .map(id -> new Cell(id, ConsumerOffsets.NO_OFFSET, false))
+                        .toList());
+    }
+
     private static OffsetRow of(String key, List<Cell> cells) {
         int split = separatorIn(key);
         return new OffsetRow(key.substring(0, Math.max(0, split)), key.substring(split + 1), cells);

@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class OffsetTable implements StateTable {
     private static final Logger log = LoggerFactory.getLogger(OffsetTable.class);
     private static final String RESETS = "pendingResets";
+    private static final String UNFORWARDED = "unforwardedCommits";
     private static final int MAX_LINES = 20;
     private static final int MAX_FORWARDED_QUEUES = 10_000; // in one request
 
@@ -53,6 +54,7 @@ public final class OffsetTable implements StateTable {
     private final Set<String> deletedQueues = ConcurrentHashMap.newKeySet();
     private final List<OffsetCorrection> corrections = new ArrayList<>();
     private boolean mayHaveUnrecorded;
+    private boolean isLoaded;
 
     /** @param knownGroups those that may have consumed here before */
     public OffsetTable(
@@ -227,29 +229,49 @@ public final class OffsetTable implements StateTable {
     public Consumer<JsonOut> snapshot() {
         ConsumerOffsetTable table = offsets.snapshot();
         List<OffsetRow> resets = offsets.rows(QueuePosition::isResetPending);
+        List<OffsetRow> unforwarded =
+                journal.hasLed()
+                        ? List.of()
+                        : offsets.rows(it -> it.isUnrecorded() && !it.isResetPending());
         return out -> {
             table.writeMembers(out);
-            out.name(RESETS).beginObject();
-            resets.forEach(
-                    row ->
-                            out.integers(
-                                    row.key(),
-                                    row.cells().stream().map(OffsetRow.Cell::queueId).toList()));
-            out.endObject();
+            writeQueueIds(out, RESETS, resets);
+            if (!unforwarded.isEmpty()) {
+                writeQueueIds(out, UNFORWARDED, unforwarded);
+            }
         };
+    }
+
+    private static void writeQueueIds(JsonOut out, String name, List<OffsetRow> rows) {
+        out.name(name).beginObject();
+        for (OffsetRow row : rows) {
+            out.integers(row.key(), row.cells().stream().map(OffsetRow.Cell::queueId).toList());
+        }
+        out.endObject();
+    }
+
+    private static Map<String, List<Integer>> queueIds(JsonObject snapshot, String name) {
+        return snapshot.objectOrEmpty(name)
+                .toMap(JsonValue::asString, it -> it.asArray().toList(JsonValue::asInt));
     }
 
     @Override
     public void restore(JsonObject snapshot) {
         offsets.restore(
-                ConsumerOffsetTable.read(snapshot),
-                snapshot.objectOrEmpty(RESETS)
-                        .toMap(JsonValue::asString, it -> it.asArray().toList(JsonValue::asInt)),
-                corrections);
+                ConsumerOffsetTable.read(snapshot), queueIds(snapshot, RESETS), corrections);
+        if (!isLoaded) { // from this broker's own file
+            queueIds(snapshot, UNFORWARDED)
+                    .forEach(
+                            (key, ids) -> {
+                                offsets.recorded(List.of(OffsetRow.withoutOffsets(key, ids)));
+                                mayHaveUnrecorded = true;
+                            });
+        }
     }
 
     @Override
     public void loaded(boolean isComplete) {
+        isLoaded = true;
         loadLightQueues();
         int rows = offsets.snapshot().offsetTable().size();
         if (rows == 0 && !isComplete && store.offsets().max() > 0) {

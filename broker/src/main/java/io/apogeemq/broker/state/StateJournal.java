@@ -446,7 +446,7 @@ public final class StateJournal {
                                 .orElse(Long.MAX_VALUE));
     }
 
-    private boolean hasLed() {
+    public boolean hasLed() {
         return role == Role.LEADING || role == Role.RETIRED;
     }
 

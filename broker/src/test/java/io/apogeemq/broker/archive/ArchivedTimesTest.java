@@ -33,9 +33,11 @@ class ArchivedTimesTest {
                 assertTrue(broker.status("T").lastStoreTimestamp() > start, "expiry goes by it");
             }
             broker.create("Other", 1, "");
-for (int i = 0; i < 2; i++) { // a large jump right now would be a second correction
-broker.fixture.skip(Duration.ofMinutes(20)); broker.send("Other", 0, 1, 1); }
-broker.deleteLog();
+            for (int i = 0; i < 2; i++) { // a large jump right now would be a second correction
+                broker.fixture.skip(Duration.ofMinutes(20));
+                broker.send("Other", 0, 1, 1);
+            }
+            broker.deleteLog();
 
             Map<String, String> fields =
                     Map.of(

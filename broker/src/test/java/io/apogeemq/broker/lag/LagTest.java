@@ -110,10 +110,12 @@ class LagTest {
         group.fill("T", 0, 1);
         broker.skip(Duration.ofHours(-8));
         group.fill("T", 0, 10);
-for (int i = 0; i < 4; i++) { // one large jump would be a second correction
-broker.skip(Duration.ofMinutes(22)); group.fill("T", 0, 1); }
+        for (int i = 0; i < 4; i++) { // one large jump would be a second correction
+            broker.skip(Duration.ofMinutes(22));
+            group.fill("T", 0, 1);
+        }
 
-for (int offset : new int[] {0, 5}) {
+        for (int offset : new int[] {0, 5}) {
             group.commit("T", 0, offset);
             assertEquals(1, group.in("T").lag().oldestAgeMillis().orElseThrow() / HOUR);
             byte[] spans =

@@ -270,11 +270,14 @@ public final class LogRepairs implements AutoCloseable {
     }
 
     /** Whether damage begins between a record boundary and any offset. */
-public boolean hasDamage(long from, long to) throws IOException {
-return repairer.find(from, to - 1, commitLog.writtenOffset(), new RecordScanner(checksumsFrom)).filter(it -> it.span().from() < to).isPresent();
-}
+    public boolean hasDamage(long from, long to) throws IOException {
+        return repairer.find(
+                        from, to - 1, commitLog.writtenOffset(), new RecordScanner(checksumsFrom))
+                .filter(it -> it.span().from() < to)
+                .isPresent();
+    }
 
-/** Where the last intact record begins that ends at or below an offset; else the log. */
+    /** Where the last intact record begins that ends at or below an offset; else the log. */
     private long recordBefore(long physicalOffset) {
         return records.lastRecord(physicalOffset)
                 .map(RecordMark::physicalOffset)

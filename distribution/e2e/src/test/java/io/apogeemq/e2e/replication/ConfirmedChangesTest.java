@@ -111,14 +111,19 @@ class ConfirmedChangesTest {
         await().atMost(Deadline.LONG).until(() -> calls.topic(b, last).isPresent());
     }
 
-    @Test
-    void aReturningMasterLearnsWhatWasConsumedAtItsSlave() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReturningMasterLearnsWhatWasConsumedAtItsSlave(boolean slaveRestarts) {
         startConfigured();
         calls.send(a, "Reset", "", 5);
         consumeTo(10, "T", 50);
         group.stop("a");
         calls.commit(b, "T", 50);
         calls.commit(b, "Reset", 5);
+        if (slaveRestarts) {
+            group.stop("b");
+            b = group.startSlave("b", 1).address();
+        }
         // The slave does not find this master, whose reset is later than the commit.
         a = group.start("a", "namesrvAddr=").address();
         calls.resetToStart(a, "Reset");
