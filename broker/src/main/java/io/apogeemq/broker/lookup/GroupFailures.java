@@ -116,7 +116,7 @@ final class GroupFailures {
         return GroupName.ofRetryOrDeadLetterTopic(copy.property(PropertyKeys.REDRIVEN_FROM));
     }
 
-    /** Empty if the message has not failed in the group. */
+    /** Empty if the message has neither failed nor been set aside in the group. */
     private Optional<MessageState> stateOf(String group, Stored copy) {
         if (TopicName.isDeadLetter(copy.topic())) {
             return Optional.of(state(ofLetter(copy), group, copy));
@@ -126,6 +126,9 @@ final class GroupFailures {
                     SourceRecord.read(store, copy.physicalOffset(), delays::dueMillis).orElse(0L);
             return Optional.of(
                     retry(group, copy, copy.reconsumeTimes(), due, rules.limitOf(group)));
+        }
+        if (progress.isAside(group, copy.topic(), copy.queueId(), copy.queueOffset())) {
+            return Optional.of(state(Kind.SET_ASIDE, group, copy));
         }
         boolean isRedriven = redrivenFor(copy).equals(Optional.of(group));
         boolean isAgain = isRedriven || TopicName.isRetry(copy.topic());

@@ -43,6 +43,10 @@ public final class Progress {
             return Stream.empty();
         }
 
+        default boolean isAside(String group, String topic, int queueId, long offset) {
+            return false;
+        }
+
         /** Where groups stand in other queues that lead to the messages of a topic. */
         default Stream<Place> placesIn(String topic) {
             return Stream.empty();
@@ -87,6 +91,11 @@ public final class Progress {
 
     public Aside aside(String group, String topic, int queueId) {
         return kept(it -> it.aside(group, topic, queueId)).reduce(Aside.NONE, Aside::plus);
+    }
+
+    /** Whether a group has passed a message that is kept for one of its members. */
+    public boolean isAside(String group, String topic, int queueId, long offset) {
+        return keepers.stream().anyMatch(it -> it.isAside(group, topic, queueId, offset));
     }
 
     /** The groups that may have progress. */

@@ -40,6 +40,12 @@ record AsideProgress(AsideTable table, MessageStore store, Predicate<Page> isUnw
     }
 
     @Override
+    public boolean isAside(String group, String topic, int queueId, long offset) {
+        return Stream.of(Pile.Kind.values())
+                .anyMatch(kind -> table.find(new Pile(group, topic, queueId, kind), offset).isPresent());
+    }
+
+    @Override
     public Stream<Progress.Place> placesIn(String topic) {
         return table.pages().stream()
                 .filter(it -> it.pile().storedTopic().equals(topic) && isOwed(it))

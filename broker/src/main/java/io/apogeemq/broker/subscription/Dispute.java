@@ -40,6 +40,7 @@ final class Dispute {
     private volatile Set<Interest> interests = Set.of();
     private volatile Set<Interest> lastDifferent = Set.of();
     private volatile long lastOpenNanos;
+    private volatile boolean keepsOrder;
 
     Dispute(String group, String topic, long now) {
         this.group = group;
@@ -68,6 +69,15 @@ final class Dispute {
         return interests.size() > 1;
     }
 
+    /** Holds until the members agree. Their locks may end with a restart, and they read on without. */
+    void keepOrder() {
+        keepsOrder = true;
+    }
+
+    boolean keepsOrder() {
+        return keepsOrder;
+    }
+
     /** What a new master must expect. The retries of a member keep coming after it has left. */
     Set<Interest> toRecord() {
         return isOpen() || isOfRetries() ? lastDifferent : Set.of();
@@ -82,8 +92,12 @@ final class Dispute {
         return isOpen() ? 0 : now - lastOpenNanos;
     }
 
-    synchronized void expect(List<Interest> recorded, long now) {
-        recorded.forEach(it -> absentSince.put(it, now));
+    synchronized void expect(List<Interest> recorded, boolean wasOrderly, long now) {
+        // An interest is empty if this broker refuses its filter.
+        recorded.stream().filter(it -> !it.topics().isEmpty()).forEach(it -> absentSince.put(it, now));
+        if (wasOrderly) {
+            keepOrder();
+        }
     }
 
     synchronized void popsWith(
@@ -122,6 +136,7 @@ final class Dispute {
             lastDifferent = isOfRetries() && mayRemember ? withFormerTopics(all) : all;
         } else {
             waits.clear();
+            keepsOrder = false;
         }
         interests = all;
         readers = present;

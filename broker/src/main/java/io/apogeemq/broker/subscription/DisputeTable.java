@@ -27,11 +27,11 @@ final class DisputeTable implements StateTable {
 
     private static final String NAME = "different-subscriptions";
 
-    private record Row(Set<Interest> interests) implements JsonBody {
+    private record Row(Set<Interest> interests, boolean isOrderly) implements JsonBody {
 
         @Override
         public void write(JsonOut out) {
-            out.beginObject().objects("members", interests).endObject();
+            out.beginObject().objects("members", interests).member("orderly", isOrderly).endObject();
         }
     }
 
@@ -46,7 +46,7 @@ final class DisputeTable implements StateTable {
         rows.forEach(
                 (key, row) -> {
                     String[] names = key.split("@", 2);
-                    disputes.expect(names[0], names[1], List.copyOf(row.interests));
+                    disputes.expect(names[0], names[1], List.copyOf(row.interests), row.isOrderly);
                 });
     }
 
@@ -65,7 +65,7 @@ final class DisputeTable implements StateTable {
     }
 
     List<StateEntry> changeFor(Dispute dispute) {
-        var row = new Row(dispute.toRecord());
+        var row = new Row(dispute.toRecord(), dispute.keepsOrder());
         return row.interests.isEmpty() || row.equals(rows.get(key(dispute)))
                 ? List.of()
                 : List.of(new StateEntry(NAME, key(dispute), row.toJson()));
@@ -78,7 +78,7 @@ final class DisputeTable implements StateTable {
     private Row read(JsonObject in) {
         return new Row(
                 new HashSet<>(
-                        in.arrayOrEmpty("members").toObjects(it -> Interest.read(it, filters))));
+                        in.arrayOrEmpty("members").toObjects(it -> Interest.read(it, filters))), in.booleanOr("orderly", false));
     }
 
     // ---- the journal's side

@@ -75,10 +75,10 @@ final class Disputes {
     }
 
     /** Begins a dispute, with the interests of members that may not have connected yet. */
-    void expect(String group, String topic, List<Interest> recorded) {
+    void expect(String group, String topic, List<Interest> recorded, boolean wasOrderly) {
         change(
                 group,
-                byTopic -> findOrAdd(byTopic, group, topic).expect(recorded, clock.nanoTime()));
+                byTopic -> findOrAdd(byTopic, group, topic).expect(recorded, wasOrderly, clock.nanoTime()));
     }
 
     /** A pop can come before the heartbeat that names its filter, or without one. */

@@ -45,7 +45,7 @@ final class Settler {
         STUCK
     }
 
-    /** None of these readers wants a message of the page. It stays for a while, since a member may be restarting. */
+    /** None of these readers wants a message of the page. It stays, since a member that does may return. */
     private record Unwanted(Page page, Set<Interest> readers, long sinceNanos) {}
 
     private final Core core;
@@ -138,13 +138,18 @@ final class Settler {
             }
             Unwanted known =
                     unwanted.computeIfPresent(
-                            page.key(), (any, it) -> it.readers.equals(readers) ? it : null);
+                            page.key(), (any, it) -> it.readers.equals(readers) || readers.isEmpty() ? it : null);
             boolean isOver =
                     makesRoom
                             || pile.kind() == Pile.Kind.OVERDUE
                             || (known != null
+                                    && pile.isOfRetries()
+                                    && !readers.isEmpty()
                                     && now - known.sinceNanos >= longestWait.get().toNanos());
             boolean mayDeliver = known == null && (readers.size() == 1 || hasSeveralOwners);
+            if (!isOver && !mayDeliver && !isDue(page.first())) {
+                return 0;
+            }
             List<Long> ended = new ArrayList<>();
             int read = 0;
             int notWanted = 0;
@@ -222,7 +227,8 @@ final class Settler {
                 if (!isLastChance) {
                     return Outcome.UNWANTED;
                 }
-                if (readers.isEmpty() || pile.isOfRetries()) {
+                boolean mayBeWanted = readers.isEmpty() && !unwanted.containsKey(AsideTable.Key.of(pile, offset));
+                if (mayBeWanted || pile.isOfRetries()) {
                     return stored(copies.giveUp(pile, message));
                 }
                 copies.skip(pile);

@@ -37,6 +37,7 @@ public final class Sieve implements AutoCloseable {
     private final Interest own;
     private final List<Interest> others;
     private final Pile.Kind kind;
+    private long doneBelow;
     private CompletableFuture<Void> turn; // null unless it has the turn
     private CompletableFuture<Void> awaitedTurn; // null unless another pop has it
 
@@ -55,6 +56,12 @@ public final class Sieve implements AutoCloseable {
             awaitedTurn = dispute.turn.compareAndExchange(null, mine);
             turn = awaitedTurn == null ? mine : null;
         }
+        return this;
+    }
+
+    /** The group is owed nothing below this offset, so the reader just passes what it does not want there. */
+    Sieve doneBelow(long queueOffset) {
+        doneBelow = queueOffset;
         return this;
     }
 
@@ -183,7 +190,10 @@ public final class Sieve implements AutoCloseable {
             }
             List<Interest> wanting =
                     others.stream().filter(it -> it.wants(origin, message.record)).toList();
-            if ((wanting.isEmpty() && !pile.isOfRetries())
+            // A member has had such a message before, and may be restarting.
+            boolean wasWanted = pile.isOfRetries() || (line.isLeased() && kind == Pile.Kind.POPPED);
+            if ((wanting.isEmpty() && !wasWanted)
+                    || message.offset < doneBelow
                     || parts.notes.mayPass(pile, message.offset)) {
                 return true;
             }

@@ -3,6 +3,7 @@ package io.apogeemq.broker.subscription;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerMember;
 import io.apogeemq.broker.group.GroupFeature;
+import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.common.group.GroupKind;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -24,11 +25,13 @@ public final class Sieves {
 
     private final Disputes disputes;
     private final GroupFeature groups;
+    private final ConsumerOffsets offsets;
     private final Sieve.Parts parts;
 
-    Sieves(Disputes disputes, GroupFeature groups, Sieve.Parts parts) {
+    Sieves(Disputes disputes, GroupFeature groups, ConsumerOffsets offsets, Sieve.Parts parts) {
         this.disputes = disputes;
         this.groups = groups;
+        this.offsets = offsets;
         this.parts = parts;
     }
 
@@ -42,7 +45,7 @@ public final class Sieves {
     public void onPull(PullMessageRequestHeader pull, Connection reader) {
         Dispute dispute = disputes.findOrNull(pull.consumerGroup(), pull.topic());
         Interest own = dispute == null ? null : interestOrNull(dispute, pull, reader);
-        if (own != null) {
+        if (own != null && dispute.interestOrNull(reader) != null) {
             dispute.stretches.onPull(pull, reader, own, parts.clock().nanoTime());
         }
     }
@@ -72,15 +75,27 @@ public final class Sieves {
         if (own == null) {
             return null;
         }
-        boolean takesCopies =
-                dispute.isOfRetries()
-                        || (groups.consumers()
-                                                .find(group)
-                                                .subscriptionOrNull(GroupName.retryTopic(group))
-                                        != null
-                                && !groups.locks().isLocked(group, pull.topic())
-                                && isPlain(dispute));
-        return new Sieve(parts, dispute, own, takesCopies ? Pile.Kind.PULLED : Pile.Kind.OVERDUE);
+        var sieve = new Sieve(parts, dispute, own, takesCopies(dispute) ? Pile.Kind.PULLED : Pile.Kind.OVERDUE);
+        if (dispute.interestOrNull(reader) != null || PullSysFlag.has(pull.sysFlag(), PullSysFlag.COMMIT_OFFSET)) {
+            return sieve;
+        }
+        // It is a tool, or has its queues assigned. With a member's filter, it may be that member on a new connection.
+        return dispute.interests().contains(own)
+                ? sieve.doneBelow(offsets.committed(group, pull.topic(), pull.queueId()))
+                : null;
+    }
+
+    private boolean takesCopies(Dispute dispute) {
+        if (dispute.isOfRetries()) {
+            return true;
+        }
+        if (groups.locks().isLocked(dispute.group, dispute.topic)) {
+            dispute.keepOrder();
+        }
+        String retries = GroupName.retryTopic(dispute.group);
+        return !dispute.keepsOrder()
+                && groups.consumers().find(dispute.group).subscriptionOrNull(retries) != null
+                && isPlain(dispute);
     }
 
     private Interest interestOrNull(
@@ -123,7 +138,7 @@ public final class Sieves {
         Dispute dispute = disputes.findOrNull(pop.consumerGroup(), pop.topic());
         if (dispute == null
                 && !isAsAnnounced(pop)) { // the subscription has changed during its wait
-            disputes.expect(pop.consumerGroup(), pop.topic(), List.of());
+            disputes.expect(pop.consumerGroup(), pop.topic(), List.of(), false);
             dispute = disputes.findOrNull(pop.consumerGroup(), pop.topic());
         }
         if (dispute == null) {

@@ -48,7 +48,7 @@ public final class SubscriptionFeature {
                         new Notes(core, aside, recorded),
                         host.clock(),
                         this::longestWait);
-        sieves = new Sieves(disputes, groups, parts);
+        sieves = new Sieves(disputes, groups, core.offsets().committed(), parts);
 
         recorded.restoreInto(disputes);
         groups.consumers().watch(disputes::update);

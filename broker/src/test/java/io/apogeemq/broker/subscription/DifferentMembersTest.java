@@ -9,10 +9,13 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.subscription.Member.Way;
 import io.apogeemq.common.message.BatchEncoder;
+import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.growth.Work;
+import io.apogeemq.remoting.protocol.query.MessageState;
+import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.store.RefusingFiles;
 import java.nio.charset.StandardCharsets;
@@ -159,12 +162,107 @@ class DifferentMembersTest {
         send("refunded-1");
         old.consume();
 
+        old.tell(RequestCode.UPDATE_BROKER_CONFIG, "subscriptionWaitTime=1");
         next.leave();
         awaitThat(() -> lag() == 0);
+        awaitAWholeTurn();
         next.join();
         old.leave();
 
         assertGets(next::consumeRetries, "refunded-1");
+    }
+
+    @Test
+    void aMessageThatWasGivenBackIsKeptWhileItsMemberRestarts() {
+        Member old = join(Way.POP, "paid");
+        Member next = join(Way.POP, BOTH);
+        send("refunded-1", "paid-2");
+        next.pop().forEach(next::giveBack);
+
+        next.leave();
+        assertGets(old::consume, "paid-2");
+        next.join();
+        old.leave();
+
+        assertGets(next::consume, "refunded-1");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PUSH", "LITE_PULL"})
+    void aToolThatReadsInTheGroupsNameNeitherWaitsNorMakesItRepeat(Way way) {
+        join(way, "paid");
+        Member next = join(way, BOTH);
+        send("refunded-1", "paid-2", "other-3");
+
+        assertEquals(List.of("other-3"), connect(Way.TOOL, TOPIC, "other").seek(0).consume());
+        next.consume();
+        assertEquals(List.of("paid-2"), connect(Way.TOOL, TOPIC, "paid").seek(0).consume());
+
+        assertEquals(0, lag());
+    }
+
+    @Test
+    void aReaderWithAMembersFilterMayBeThatMemberOnANewConnection() {
+        join(Way.LITE_PULL, "paid");
+        join(Way.LITE_PULL, BOTH);
+        send("paid-1", "refunded-2", "paid-3");
+
+        assertEquals(List.of("paid-1"), connect(Way.TOOL, TOPIC, "paid").consume());
+    }
+
+    @Test
+    void anOrderlyGroupStillWaitsWhenARestartHasEndedItsLocks() {
+        Member old = join(Way.ORDERLY, "paid");
+        join(Way.ORDERLY, BOTH);
+        send("refunded-1", "paid-2");
+        assertEquals(List.of(), old.consume());
+        awaitAWholeTurn();
+
+        broker.restart();
+
+        // Until it renews its locks, an orderly member looks like any other.
+        assertEquals(List.of(), join(Way.PUSH, "paid").consume());
+    }
+
+    @Test
+    void aLookupTellsThatAMessageIsSetAside() {
+        Member old = join(Way.PUSH, "paid");
+        join(Way.PUSH, BOTH);
+        send("refunded-1", "paid-2");
+        old.consume();
+
+        assertEquals(
+                List.of("set-aside", "in-topic"),
+                broker.pull(TOPIC, 0, 0).messages().stream().map(this::stateOf).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PUSH, shop%billing, shop%orders, ''",
+        "POP, shop%billing, shop%orders, ''",
+        "POP, billing, urgent, +message.type=PRIORITY"
+    })
+    void copiesArriveInANamespaceAndFromAPriorityTopic(Way way, String group, String topic, String attributes) {
+        broker.createTopic(topic, 1, 6, attributes);
+
+        assertCopyArrives(way, group, topic);
+    }
+
+    @Test
+    void aLightQueueWaitsAndThenLeavesADeadLetter() {
+        String light = "%LMQ%till";
+        Member old = connect(Way.PUSH, light, "paid").join().seek(0);
+        connect(Way.PUSH, light, BOTH).join();
+        send("other-1");
+        for (String tag : List.of("refunded", "paid")) {
+            store(TOPIC, "TAGS\1" + tag + "\2INNER_MULTI_DISPATCH\1" + light, tag);
+        }
+        assertEquals(List.of(), old.consume());
+
+        old.tell(RequestCode.UPDATE_BROKER_CONFIG, "subscriptionWaitTime=1");
+
+        assertGets(old::consume, "paid");
+        awaitThat(() -> deadLetters().equals(List.of("refunded")));
     }
 
     @Test
@@ -330,6 +428,30 @@ class DifferentMembersTest {
         awaitThat(() -> !got.addAll(next.consume()) && got.size() >= bodies.size());
 
         assertEquals(bodies.stream().sorted().toList(), got.stream().sorted().toList());
+    }
+
+    /** The broker's task makes each copy in a turn of its own. */
+    private void awaitAWholeTurn() {
+        assertCopyArrives(Way.PUSH, "bystanders", "mails");
+        assertCopyArrives(Way.PUSH, "bystanders", "mails");
+    }
+
+    private void assertCopyArrives(Way way, String group, String topic) {
+        broker.createTopic("%RETRY%" + group, 1, 6);
+        try (Member old = new Member(broker, group, way, topic, "paid").join();
+                Member next = new Member(broker, group, way, topic, BOTH).join()) {
+            store(topic, "TAGS\1refunded", "refund");
+            assertEquals(List.of(), old.consume());
+            old.leave();
+            assertGets(next::consumeRetries, "refund");
+            next.leave();
+        }
+    }
+
+    private String stateOf(MessageExt message) {
+        var header = new ViewMessageRequestHeader("", message.physicalOffset());
+        byte[] states = broker.call(RequestCode.GET_MESSAGE_STATES, header).body();
+        return MessageState.listFromJson(states).get(0).kind().wireName();
     }
 
     private void sendBatch(String topic, List<String> bodies) {

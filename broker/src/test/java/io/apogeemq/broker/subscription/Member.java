@@ -47,6 +47,7 @@ final class Member implements AutoCloseable {
         BROADCAST(ConsumeType.CONSUME_PASSIVELY),
         ORDERLY(ConsumeType.CONSUME_PASSIVELY),
         LITE_PULL(ConsumeType.CONSUME_ACTIVELY),
+        TOOL(ConsumeType.CONSUME_ACTIVELY),
         POP(ConsumeType.CONSUME_POP),
         ORDERLY_POP(ConsumeType.CONSUME_POP),
         POP_BY_KEY(ConsumeType.CONSUME_POP);
@@ -155,8 +156,8 @@ final class Member implements AutoCloseable {
     Answer pull(String topic) {
         long offset = positions.computeIfAbsent(topic, this::committed);
         int flags =
-                (way == Way.BROADCAST ? 0 : PullSysFlag.COMMIT_OFFSET)
-                        | (way == Way.LITE_PULL ? PullSysFlag.SUBSCRIPTION : 0);
+                (way == Way.BROADCAST || way == Way.TOOL ? 0 : PullSysFlag.COMMIT_OFFSET)
+                        | (way.type == ConsumeType.CONSUME_ACTIVELY ? PullSysFlag.SUBSCRIPTION : 0);
         Answer answer =
                 call(
                         RequestCode.PULL_MESSAGE,
@@ -179,6 +180,11 @@ final class Member implements AutoCloseable {
             positions.put(topic, answer.number("nextBeginOffset"));
         }
         return answer;
+    }
+
+    Member seek(long offset) {
+        positions.put(wanted.topic(), offset);
+        return this;
     }
 
     /** Drops what it has fetched, as in a rebalance. */

@@ -494,14 +494,28 @@ public final class Messages {
     /** The status of the message in each group with an offset in its topic, by group name. */
     public List<MessageTrack> tracks(LocatedMessage located) {
         List<MessageTrack> tracks = new ArrayList<>();
+        List<String> aside = groupsThatSetAside(located);
         for (String group : topics.groups(located.message().topic())) {
             try {
-                tracks.add(new MessageTrack(group, outcome(located, group), ""));
+                Outcome outcome = aside.contains(group) ? Outcome.NOT_CONSUME_YET : outcome(located, group);
+                tracks.add(new MessageTrack(group, outcome, ""));
             } catch (MqException e) {
                 tracks.add(new MessageTrack(group, Outcome.UNKNOWN, e.getMessage()));
             }
         }
         return List.copyOf(tracks);
+    }
+
+    private List<String> groupsThatSetAside(LocatedMessage located) {
+        try {
+            String master = cluster.master(located.brokerName()).address();
+            return states(master, located.message().physicalOffset()).stream()
+                    .filter(it -> it.kind() == MessageState.Kind.SET_ASIDE)
+                    .map(MessageState::group)
+                    .toList();
+        } catch (MqException e) {
+            return List.of(); // a slave can still tell the offsets
+        }
     }
 
     private Outcome outcome(LocatedMessage located, String group) {

@@ -69,6 +69,7 @@ record StateReport(LocatedMessage located, List<MessageState> states) {
                                     + (state.maxRetries() > 0 ? " of " + state.maxRetries() : "")
                                     + (state.dueMillis() > 0 ? " at " + due : " is due");
                     case OUT_OF_RETRIES -> "No retry left, dead letter at " + due;
+                    case SET_ASIDE -> "Set aside for another member";
                     case DEAD_LETTER -> "Dead letter";
                     case DEAD_LETTER_DISMISSED -> "Dead letter, dismissed";
                     case DEAD_LETTER_REDRIVEN -> "Dead letter, redriven";

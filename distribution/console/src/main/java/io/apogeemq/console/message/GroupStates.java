@@ -62,6 +62,9 @@ final class GroupStates {
             if (state.group().equals(group) && state.kind() == MessageState.Kind.RETRY) {
                 return new GroupState(group, State.RETRYING, state.retry(), state.copyId(), "");
             }
+            if (state.group().equals(group) && state.kind() == MessageState.Kind.SET_ASIDE) {
+                return new GroupState(group, State.WAITING, 0, "", "");
+            }
         }
         try {
             return latestCopy(group)

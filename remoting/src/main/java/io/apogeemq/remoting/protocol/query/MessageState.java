@@ -12,7 +12,7 @@ import java.util.Objects;
 
 /**
  * What has become of a message, as the reply to GET_MESSAGE_STATES (30141) lists it. A message has one state of its
- * own, or one for each group in which it has failed.
+ * own, or one for each group in which it has failed or is set aside.
  *
  * @param group empty unless the state holds for one group
  * @param dueMillis when the wait ends, or was to end; 0 if nothing waits for a time
@@ -53,7 +53,9 @@ public record MessageState(
         /** After it had failed. */
         CONSUMED,
         /** Only the master knows, or only a later release. */
-        UNKNOWN;
+        UNKNOWN,
+        /** It has reached a member that does not want it, and waits for one that does. */
+        SET_ASIDE;
 
         static Kind named(String name) {
             return WireEnum.constantOr(name, UNKNOWN);
