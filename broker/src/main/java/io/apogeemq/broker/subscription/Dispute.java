@@ -23,6 +23,9 @@ final class Dispute {
     /** So long a reader counts that has not said goodbye. Clients send a heartbeat every 30 s. */
     static final long ABSENCE_NANOS = Duration.ofSeconds(40).toNanos();
 
+    /** After a start, a client may first need another 30 s to find this broker in its routes. */
+    private static final long RETURN_NANOS = Duration.ofSeconds(70).toNanos();
+
     /** A pop whose filter no heartbeat has named. It counts until its member changes. */
     private record Unannounced(Interest interest, ConsumerMember memberOrNull, long nanos) {}
 
@@ -35,7 +38,7 @@ final class Dispute {
     final AtomicReference<CompletableFuture<Void>> turn = new AtomicReference<>();
 
     private final Map<Connection, Unannounced> unannounced = new HashMap<>();
-    private final Map<Interest, Long> absentSince = new HashMap<>();
+    private final Map<Interest, Long> expectedUntil = new HashMap<>();
     private volatile Map<Connection, Interest> readers = Map.of();
     private volatile Set<Interest> interests = Set.of();
     private volatile Set<Interest> lastDifferent = Set.of();
@@ -94,7 +97,7 @@ final class Dispute {
 
     synchronized void expect(List<Interest> recorded, boolean wasOrderly, long now) {
         // An interest is empty if this broker refuses its filter.
-        recorded.stream().filter(it -> !it.topics().isEmpty()).forEach(it -> absentSince.put(it, now));
+        recorded.stream().filter(it -> !it.topics().isEmpty()).forEach(it -> expectedUntil.put(it, now + RETURN_NANOS));
         if (wasOrderly) {
             keepOrder();
         }
@@ -124,13 +127,13 @@ final class Dispute {
         readers.forEach(
                 (reader, interest) -> {
                     if (mayRemember && isOpen() && !reader.isOpen()) {
-                        absentSince.put(interest, now);
+                        expectedUntil.put(interest, now + ABSENCE_NANOS);
                     }
                 });
         Set<Interest> all = new HashSet<>(present.values());
-        absentSince.keySet().removeAll(all);
-        absentSince.values().removeIf(since -> now - since > ABSENCE_NANOS);
-        all.addAll(absentSince.keySet());
+        expectedUntil.keySet().removeAll(all);
+        expectedUntil.values().removeIf(until -> now - until > 0);
+        all.addAll(expectedUntil.keySet());
         if (all.size() > 1) {
             lastOpenNanos = now;
             lastDifferent = isOfRetries() && mayRemember ? withFormerTopics(all) : all;

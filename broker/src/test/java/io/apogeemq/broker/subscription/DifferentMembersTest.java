@@ -173,6 +173,24 @@ class DifferentMembersTest {
     }
 
     @Test
+    void aTagThatTheGroupHasGivenUpLeavesNoDeadLetterEvenIfNobodyIsConnected() {
+        broker.createTopic(TOPIC, 1, 6, "+retention=10h");
+        Member old = join(Way.PUSH, BOTH);
+        Member next = join(Way.PUSH, "paid");
+        send("refunded-1");
+        next.consume();
+        MessageExt refund = broker.pull(TOPIC, 0, 0).messages().get(0);
+        old.leave();
+        awaitThat(() -> lag() == 0);
+        next.leave();
+
+        broker.skip(Duration.ofMinutes(570));
+
+        awaitThat(() -> !stateOf(refund).equals("set-aside"));
+        assertEquals(List.of(), deadLetters());
+    }
+
+    @Test
     void aMessageThatWasGivenBackIsKeptWhileItsMemberRestarts() {
         Member old = join(Way.POP, "paid");
         Member next = join(Way.POP, BOTH);
