@@ -42,7 +42,10 @@ record AsideProgress(AsideTable table, MessageStore store, Predicate<Page> isUnw
     @Override
     public boolean isAside(String group, String topic, int queueId, long offset) {
         return Stream.of(Pile.Kind.values())
-                .anyMatch(kind -> table.find(new Pile(group, topic, queueId, kind), offset).isPresent());
+                .anyMatch(
+                        kind ->
+                                table.find(new Pile(group, topic, queueId, kind), offset)
+                                        .isPresent());
     }
 
     @Override

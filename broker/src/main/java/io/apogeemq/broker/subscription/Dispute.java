@@ -97,7 +97,9 @@ final class Dispute {
 
     synchronized void expect(List<Interest> recorded, boolean wasOrderly, long now) {
         // An interest is empty if this broker refuses its filter.
-        recorded.stream().filter(it -> !it.topics().isEmpty()).forEach(it -> expectedUntil.put(it, now + RETURN_NANOS));
+        recorded.stream()
+                .filter(it -> !it.topics().isEmpty())
+                .forEach(it -> expectedUntil.put(it, now + RETURN_NANOS));
         if (wasOrderly) {
             keepOrder();
         }

@@ -31,7 +31,10 @@ final class DisputeTable implements StateTable {
 
         @Override
         public void write(JsonOut out) {
-            out.beginObject().objects("members", interests).member("orderly", isOrderly).endObject();
+            out.beginObject()
+                    .objects("members", interests)
+                    .member("orderly", isOrderly)
+                    .endObject();
         }
     }
 
@@ -78,7 +81,8 @@ final class DisputeTable implements StateTable {
     private Row read(JsonObject in) {
         return new Row(
                 new HashSet<>(
-                        in.arrayOrEmpty("members").toObjects(it -> Interest.read(it, filters))), in.booleanOr("orderly", false));
+                        in.arrayOrEmpty("members").toObjects(it -> Interest.read(it, filters))),
+                in.booleanOr("orderly", false));
     }
 
     // ---- the journal's side

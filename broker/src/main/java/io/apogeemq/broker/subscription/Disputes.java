@@ -78,7 +78,9 @@ final class Disputes {
     void expect(String group, String topic, List<Interest> recorded, boolean wasOrderly) {
         change(
                 group,
-                byTopic -> findOrAdd(byTopic, group, topic).expect(recorded, wasOrderly, clock.nanoTime()));
+                byTopic ->
+                        findOrAdd(byTopic, group, topic)
+                                .expect(recorded, wasOrderly, clock.nanoTime()));
     }
 
     /** A pop can come before the heartbeat that names its filter, or without one. */

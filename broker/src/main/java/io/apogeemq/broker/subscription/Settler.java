@@ -138,7 +138,9 @@ final class Settler {
             }
             Unwanted known =
                     unwanted.computeIfPresent(
-                            page.key(), (any, it) -> it.readers.equals(readers) || readers.isEmpty() ? it : null);
+                            page.key(),
+                            (any, it) ->
+                                    it.readers.equals(readers) || readers.isEmpty() ? it : null);
             boolean isOver =
                     makesRoom
                             || pile.kind() == Pile.Kind.OVERDUE
@@ -227,7 +229,8 @@ final class Settler {
                 if (!isLastChance) {
                     return Outcome.UNWANTED;
                 }
-                boolean mayBeWanted = readers.isEmpty() && !unwanted.containsKey(AsideTable.Key.of(pile, offset));
+                boolean mayBeWanted =
+                        readers.isEmpty() && !unwanted.containsKey(AsideTable.Key.of(pile, offset));
                 if (mayBeWanted || pile.isOfRetries()) {
                     return stored(copies.giveUp(pile, message));
                 }

@@ -75,11 +75,18 @@ public final class Sieves {
         if (own == null) {
             return null;
         }
-        var sieve = new Sieve(parts, dispute, own, takesCopies(dispute) ? Pile.Kind.PULLED : Pile.Kind.OVERDUE);
-        if (dispute.interestOrNull(reader) != null || PullSysFlag.has(pull.sysFlag(), PullSysFlag.COMMIT_OFFSET)) {
+        var sieve =
+                new Sieve(
+                        parts,
+                        dispute,
+                        own,
+                        takesCopies(dispute) ? Pile.Kind.PULLED : Pile.Kind.OVERDUE);
+        if (dispute.interestOrNull(reader) != null
+                || PullSysFlag.has(pull.sysFlag(), PullSysFlag.COMMIT_OFFSET)) {
             return sieve;
         }
-        // It is a tool, or has its queues assigned. With a member's filter, it may be that member on a new connection.
+        // It is a tool, or has its queues assigned. With a member's filter, it may be that member
+        // on a new connection.
         return dispute.interests().contains(own)
                 ? sieve.doneBelow(offsets.committed(group, pull.topic(), pull.queueId()))
                 : null;

@@ -260,7 +260,8 @@ class DifferentMembersTest {
         "POP, shop%billing, shop%orders, ''",
         "POP, billing, urgent, +message.type=PRIORITY"
     })
-    void copiesArriveInANamespaceAndFromAPriorityTopic(Way way, String group, String topic, String attributes) {
+    void copiesArriveInANamespaceAndFromAPriorityTopic(
+            Way way, String group, String topic, String attributes) {
         broker.createTopic(topic, 1, 6, attributes);
 
         assertCopyArrives(way, group, topic);

@@ -14,7 +14,10 @@ class DisputeTest {
 
     @Test
     void aMemberIsExpectedUntilItHasHadTimeForANewRouteAndAHeartbeat() {
-        var refunds = new Interest(List.of(Interest.subscription("orders", "", "refunded")), new FilterTable());
+        var refunds =
+                new Interest(
+                        List.of(Interest.subscription("orders", "", "refunded")),
+                        new FilterTable());
         var dispute = new Dispute("billing", "orders", 0);
         dispute.expect(List.of(refunds), false, 0);
 

@@ -497,7 +497,8 @@ public final class Messages {
         List<String> aside = groupsThatSetAside(located);
         for (String group : topics.groups(located.message().topic())) {
             try {
-                Outcome outcome = aside.contains(group) ? Outcome.NOT_CONSUME_YET : outcome(located, group);
+                Outcome outcome =
+                        aside.contains(group) ? Outcome.NOT_CONSUME_YET : outcome(located, group);
                 tracks.add(new MessageTrack(group, outcome, ""));
             } catch (MqException e) {
                 tracks.add(new MessageTrack(group, Outcome.UNKNOWN, e.getMessage()));

@@ -66,6 +66,10 @@ public final class ElectedPair implements AutoCloseable {
         return brokers.get(0);
     }
 
+    public ServerProcess partnerOf(ServerProcess broker) {
+        return brokers.get(1 - brokers.indexOf(broker));
+    }
+
     /** Waits until both are in sync, and returns the master. */
     public ServerProcess awaitWhole() {
         String master =
@@ -85,7 +89,7 @@ public final class ElectedPair implements AutoCloseable {
      */
     boolean killMaster() {
         ServerProcess old = awaitWhole();
-        ServerProcess slave = brokers.get(1 - brokers.indexOf(old));
+        ServerProcess slave = partnerOf(old);
         slave.freeze();
         try {
             Deadline.await(() -> !hasSlaveThatKeepsUp(old), () -> "nothing is sent to the slave");

@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
@@ -33,7 +35,7 @@ final class Instance implements AutoCloseable {
                             "our-push",
                             "our-pop",
                             "our-orderly")
-                    .filter(it -> Nightly.IS_ON || !it.startsWith("v4"))
+                    .filter(it -> Nightly.IS_ON || !it.matches("v4-.*|sdk"))
                     .toList();
 
     /** What a release of the application subscribes to. */
@@ -52,28 +54,32 @@ final class Instance implements AutoCloseable {
     private final List<PeerProcess> apaches = new ArrayList<>();
     private final List<PushConsumer> ours = new ArrayList<>();
     private final Collection<String> receivedByOurs = new ConcurrentLinkedQueue<>();
-    private final SdkProcess sdk;
-    private final SdkProcess.Play receiving;
+    private final Map<SdkProcess, SdkProcess.Play> sdks = new HashMap<>();
 
     Instance(Release release, Path folder, String nameServers, int gatewayPort) {
         this.release = release;
-        sdk = new SdkProcess(SdkProcess.NEWEST, folder);
-        receiving =
-                sdk.begin(
-                        SCENARIO,
-                        "endpoints=127.0.0.1:" + gatewayPort,
-                        "topic=" + TOPIC,
-                        "group=sdk",
-                        "filter=" + release.filter().replace(' ', '+'));
         startApaches(Peer.ROCKETMQ_5, "v5", folder, nameServers);
         if (Nightly.IS_ON) {
             startApaches(Peer.ROCKETMQ_4, "v4", folder, nameServers);
+            startSdk(folder, gatewayPort);
         }
         groups("our").forEach(group -> ours.add(startOurs(group, nameServers)));
     }
 
     private static Stream<String> groups(String client) {
         return GROUPS.stream().filter(it -> it.startsWith(client));
+    }
+
+    private void startSdk(Path folder, int gatewayPort) {
+        var sdk = new SdkProcess(SdkProcess.NEWEST, folder);
+        SdkProcess.Play receiving =
+                sdk.begin(
+                        SCENARIO,
+                        "endpoints=127.0.0.1:" + gatewayPort,
+                        "topic=" + TOPIC,
+                        "group=sdk",
+                        "filter=" + release.filter().replace(' ', '+'));
+        sdks.put(sdk, receiving);
     }
 
     private void startApaches(Peer peer, String client, Path folder, String nameServers) {
@@ -121,22 +127,22 @@ final class Instance implements AutoCloseable {
     List<String> received() {
         List<String> all = new ArrayList<>(receivedByOurs);
         apaches.forEach(it -> all.addAll(it.notes(SCENARIO)));
-        all.addAll(receiving.notes());
+        sdks.values().forEach(it -> all.addAll(it.notes()));
         return all;
     }
 
     /** Lets the members leave their groups. */
     void stop() {
-        receiving.stop();
+        sdks.values().forEach(SdkProcess.Play::stop);
         apaches.forEach(PeerProcess::finish);
-        receiving.end();
+        sdks.values().forEach(SdkProcess.Play::end);
         close();
     }
 
     /** Kills the processes. Our consumers run in the test's own, so they leave in good order. */
     @Override
     public void close() {
-        sdk.close();
+        sdks.keySet().forEach(SdkProcess::close);
         apaches.forEach(PeerProcess::close);
         ours.forEach(PushConsumer::close);
     }

@@ -190,9 +190,12 @@ class RollingDeploymentIT {
     private void failOver() {
         pair.awaitWhole();
         master.kill();
-        pair.awaitSuccessor(master);
-        master.start();
-        master = pair.awaitWhole();
+        if (pair.awaitSuccessor(master) && !Nightly.IS_ON) {
+            master = pair.partnerOf(master);
+        } else {
+            master.start();
+            master = pair.awaitWhole();
+        }
     }
 
     private void send(Release newest) {
