@@ -410,7 +410,11 @@ class DifferentMembersTest {
     void onAFullDiskTheQueueWaitsAtAMessageThatCannotBeSetAside() {
         Member old = join(Way.PUSH, "paid");
         join(Way.PUSH, BOTH);
-        send("paid-1", "refunded-2", "paid-3");
+        List<String> bodies = new ArrayList<>(List.of("paid-1"));
+        // The last bytes of the log may still take a few notes.
+        IntStream.range(0, 640).forEach(i -> bodies.add("refunded-" + i));
+        bodies.add("paid-2");
+        sendBatch(TOPIC, bodies);
         disk.fillDisk();
         for (int bytes : new int[] {400_000, 4000, 1}) {
             awaitThat(
@@ -422,9 +426,16 @@ class DifferentMembersTest {
                                                                     .code()
                                                             != ResponseCode.SUCCESS));
         }
+        // The journal may have room where producers have none.
+        assertTrue(
+                IntStream.range(0, 100_000)
+                        .anyMatch(
+                                i ->
+                                        broker.createTopic("mails", 2 + i % 2, 6).code()
+                                                != ResponseCode.SUCCESS));
 
         assertEquals(List.of("paid-1"), old.consume());
-        assertEquals(2, lag());
+        assertEquals(641, lag());
     }
 
     @ParameterizedTest
