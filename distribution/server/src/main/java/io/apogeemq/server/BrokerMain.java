@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.commons.cli.CommandLine;
+import org.apache.commons.cli.Option;
 import org.apache.commons.cli.Options;
 import org.apache.commons.cli.ParseException;
 import org.slf4j.Logger;
@@ -88,6 +90,9 @@ public final class BrokerMain implements ServerProgram {
     @Override
     public List<String> run(Start start) throws ParseException {
         boolean enablesProxy = start.line().hasOption("enable-proxy");
+        if (!enablesProxy && meansPrintAndFile(start.line())) {
+            return run(start.with(apart(start.line())));
+        }
         if (!enablesProxy && (start.line().hasOption("pc") || start.line().hasOption("pm"))) {
             throw new ParseException(
                     "-pc or -pm needs --enable-proxy; to print settings, give -p apart");
@@ -133,6 +138,23 @@ public final class BrokerMain implements ServerProgram {
         }
         lines.addAll(ServerProgram.accessLine(values, AccessConfig.of(values).summary()));
         return lines;
+    }
+
+    /** Without a proxy, {@code -pc broker.conf} is short for {@code -p -c broker.conf}. */
+    private static boolean meansPrintAndFile(CommandLine line) {
+        return line.hasOption("pc")
+                && !line.hasOption("c")
+                && !line.getOptionValue("pc").endsWith(".json");
+    }
+
+    private CommandLine apart(CommandLine joined) throws ParseException {
+        List<String> args = new ArrayList<>(joined.getArgList());
+        for (Option option : joined.getOptions()) {
+            boolean isJoined = "pc".equals(option.getOpt());
+            args.addAll(isJoined ? List.of("-p", "-c") : List.of("--" + option.getLongOpt()));
+            args.addAll(option.getValuesList());
+        }
+        return ServerMain.parse(this, args);
     }
 
     /** Throws what a start would throw for these settings, and for the files of users that they name. */

@@ -20,7 +20,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.commons.cli.CommandLine;
-import org.apache.commons.cli.DefaultParser;
 import org.apache.commons.cli.Options;
 import org.apache.commons.cli.ParseException;
 
@@ -147,17 +146,8 @@ public final class ProxyMain implements ServerProgram {
         args.addAll(given.getArgList());
 
         BrokerMain broker = new BrokerMain();
-        CommandLine line =
-                new DefaultParser().parse(ServerMain.options(broker), args.toArray(String[]::new));
         List<String> lines =
-                new ArrayList<>(
-                        broker.run(
-                                new Start(
-                                        line,
-                                        start.home(),
-                                        start.environment(),
-                                        start.parts(),
-                                        start.warnings())));
+                new ArrayList<>(broker.run(start.with(ServerMain.parse(broker, args))));
         if (!given.hasOption("p")) {
             lines.add(bootLine());
         }

@@ -90,7 +90,7 @@ final class ServerMain {
         Parts parts = new Parts();
         StartWarnings warnings = new StartWarnings();
         try {
-            CommandLine line = new DefaultParser().parse(options(program), args);
+            CommandLine line = parse(program, List.of(args));
             if (line.hasOption("h")) {
                 out.print(program.usage());
                 return OK;
@@ -119,6 +119,10 @@ final class ServerMain {
             err.println(reason(e));
             return exitCode;
         }
+    }
+
+    static CommandLine parse(ServerProgram program, List<String> args) throws ParseException {
+        return new DefaultParser().parse(options(program), args.toArray(String[]::new));
     }
 
     static Options options(ServerProgram program) {

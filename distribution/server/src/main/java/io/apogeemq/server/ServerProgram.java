@@ -36,6 +36,10 @@ interface ServerProgram {
         private static final String NAMESRV_PROPERTY = "rocketmq.namesrv.addr";
         private static final String NAMESRV_VARIABLE = "NAMESRV_ADDR";
 
+        Start with(CommandLine other) {
+            return new Start(other, home, environment, parts, warnings);
+        }
+
         /** The parent of {@code data/}. */
         Path stateDir() {
             return StateDirectory.of(home, environment);

@@ -61,6 +61,13 @@ class LocalProxyTest {
     }
 
     @Test
+    void withoutAProxyTheOptionsPAndCCanBeJoined() throws Exception {
+        assertEquals(
+                run("mqbroker -p -c b.conf -n localhost:3 --explain regionId=east"),
+                run("mqbroker -pc b.conf -n localhost:3 --explain regionId=east"));
+    }
+
+    @Test
     void prefersTheBrokersSettingsAndNamesWhatItIgnores() throws Exception {
         Files.writeString(
                 home.resolve("p.json"),
