@@ -58,9 +58,8 @@ final class Lease {
         this.message =
                 popped.message()
                         .withQueueOffset(
-                                first
-                                        .queueOffset()) // the record of a lite topic has that of
-                                                        // the parent
+                                first.queueOffset()) // the record of a lite topic has that of
+                        // the parent
                         .receivedFrom(
                                 new MessageQueue(storedTopic, first.brokerName(), first.queueId()));
         this.holdsQueue = first.isOrderly();

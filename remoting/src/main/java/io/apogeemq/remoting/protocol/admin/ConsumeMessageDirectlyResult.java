@@ -15,11 +15,8 @@ import java.util.Objects;
 public record ConsumeMessageDirectlyResult(
         boolean order,
         @Wire.Default(flag = true) boolean autoCommit,
-        @WireEnum.Of(WireEnum.CONSUME_RESULT)
-                String
-                        consumeResult, // CR_SUCCESS, CR_LATER, CR_ROLLBACK, CR_COMMIT,
-                                       // CR_THROW_EXCEPTION
-        // or CR_RETURN_NULL
+        // CR_SUCCESS, CR_LATER, CR_ROLLBACK, CR_COMMIT, CR_THROW_EXCEPTION or CR_RETURN_NULL
+        @WireEnum.Of(WireEnum.CONSUME_RESULT) String consumeResult,
         @Wire.Sparse String remark,
         @Wire.Name("spentTimeMills") @Wire.Default long spentTimeMillis) // "Mills" on the wire
         implements BoundBody {

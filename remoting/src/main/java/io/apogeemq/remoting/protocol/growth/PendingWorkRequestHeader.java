@@ -1,6 +1,5 @@
 package io.apogeemq.remoting.protocol.growth;
 
-
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
 
