@@ -59,8 +59,7 @@ final class Send implements AutoCloseable {
     Waits waits;
     AppendRequest message;
     BatchAppendRequest batch;
-    Runnable staging; // null unless the message enters further queues, and so is staged in its own
-    // way
+    Runnable staging; // null unless the message enters further queues
     String scope = ""; // the names of those queues
 
     // 3. Repeats

@@ -55,11 +55,10 @@ final class Lease {
                 liteTopic.isEmpty()
                         ? first.mark().storedTopic(holder.group(), topic)
                         : LightQueueName.ofChannel(topic, liteTopic);
+        // The record of a lite topic has the queue offset of the parent.
         this.message =
                 popped.message()
-                        .withQueueOffset(
-                                first.queueOffset()) // the record of a lite topic has that of
-                        // the parent
+                        .withQueueOffset(first.queueOffset())
                         .receivedFrom(
                                 new MessageQueue(storedTopic, first.brokerName(), first.queueId()));
         this.holdsQueue = first.isOrderly();

@@ -11,6 +11,6 @@ import io.apogeemq.remoting.command.BoundHeader;
  */
 public record QueryDataVersionResponseHeader(
         @Wire.Default(flag = true) boolean changed,
-        @Wire.Sparse boolean topicsCompared) // "unchanged" also means that no registered topic is
-        // missing
+        // "unchanged" also means that no registered topic is missing
+        @Wire.Sparse boolean topicsCompared)
         implements BoundHeader {}
