@@ -42,7 +42,7 @@ class ConfigurationReferenceTest {
                 | ` # comment` behind a value, quotes around it, invisible characters | left out, with a warning for names and paths; a path that exists as written is kept; `\\#` is a literal `#` |
 
                 As in Apache RocketMQ, a `key=value` line between `<!--` and `-->` counts. Without `storePathRootDir` a broker warns if
-                Apache's default, `~/store`, has a store; so does a name server for `kvConfigPath` and `~/namesrv/kvConfig.json`.
+                Apache's default, `~/store`, has a store or is an empty volume; so does a name server for `kvConfigPath` and `~/namesrv/kvConfig.json`.
 
                 # Broker
 
