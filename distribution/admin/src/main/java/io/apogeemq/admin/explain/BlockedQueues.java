@@ -5,6 +5,7 @@ import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.common.topic.MessageQueue;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -33,10 +34,7 @@ final class BlockedQueues implements Check {
                 .forEach(
                         queues -> {
                             if (queues.size() >= MANY_QUEUES) {
-                                findings.add(
-                                        finding(group, queues.get(0))
-                                                .variant("member")
-                                                .count("queues", queues.size()));
+                                findings.add(wholeMember(group, queues));
                             } else {
                                 queues.forEach(it -> findings.add(finding(group, it)));
                             }
@@ -69,6 +67,14 @@ final class BlockedQueues implements Check {
                         Integer.toString(queue.queueId()),
                         "-o",
                         Long.toString(offset));
+    }
+
+    private static Finding.Builder wholeMember(GroupFacts group, List<StalledQueue> queues) {
+        String clientId = queues.get(0).holder().orElseThrow().clientId();
+        return finding(group, queues.get(0))
+                .variant("member")
+                .count("queues", queues.size())
+                .command("consumerStatus", "-g", group.name(), "-i", clientId, "-s");
     }
 
     private static Finding.Builder finding(GroupFacts group, StalledQueue blocked) {

@@ -58,7 +58,7 @@ public final class Inputs {
                 .forEach(
                         (name, value) -> {
                             inputs.members.remove(name);
-                            inputs.texts.put(name, List.of(value));
+                            inputs.texts.put(name, List.of(DotSegments.nameIn(value)));
                         });
         return inputs.fill(type);
     }

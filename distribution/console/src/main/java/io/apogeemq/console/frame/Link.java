@@ -1,5 +1,6 @@
 package io.apogeemq.console.frame;
 
+import io.apogeemq.console.api.DotSegments;
 import io.apogeemq.console.api.OpenApi;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Request;
@@ -60,7 +61,9 @@ public final class Link {
 
     /** With one more segment. */
     public Link slash(String segment) {
-        return new Link((path.equals("/") ? "" : path) + "/" + escaped(segment), query);
+        return new Link(
+                (path.equals("/") ? "" : path) + "/" + escaped(DotSegments.segmentOf(segment)),
+                query);
     }
 
     /** With this value of a parameter; without the parameter if the value is empty. */

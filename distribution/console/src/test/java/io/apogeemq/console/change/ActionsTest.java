@@ -375,6 +375,19 @@ class ActionsTest {
     }
 
     @Test
+    void aUserWhoseNameIsDotsHasAPage() {
+        var pages = cluster.http().signedIn(ROOT);
+        for (String name : List.of("..", ".", "~..")) {
+            api.json("/users", "user=" + name + "&password=" + PASSWORD);
+            String path = "/users/%7E" + name.replace("~", "%7E");
+
+            assertTrue(pages.text("/users").contains("href=\"" + path + "\""), name);
+            assertTrue(pages.text(path).contains(path + "/delete"), name);
+            api.json(path + "/delete", "confirm=" + name);
+        }
+    }
+
+    @Test
     void createsChangesAndDeletesAUser() {
         api.json("/users", "user=ann&password=" + PASSWORD);
         assertRefused(409, "exists", api.post("/users", "user=ann&password=other"));

@@ -9,6 +9,17 @@ import org.junit.jupiter.api.Test;
 
 class CsvTest {
     @Test
+    void noTextControlsATerminal() throws IOException {
+        var out = new ByteArrayOutputStream();
+        var csv = new Csv(out);
+
+        csv.row("key\033[2J\0\233");
+        csv.end();
+
+        assertEquals("\uFEFF\"key\\u001B[2J\\u0000\\u009B\"\r\n", out.toString(UTF_8));
+    }
+
+    @Test
     void noTextBecomesAFormulaAndNumbersStayNumbers() throws IOException {
         var out = new ByteArrayOutputStream();
         var csv = new Csv(out);

@@ -311,6 +311,8 @@ class ExplainConsumerTest {
 
         assertEquals(1, diagnosis.findings().size());
         assertSays(diagnosis.findings().get(0), "finishes nothing in");
+        String command = diagnosis.findings().get(0).command().orElseThrow();
+        assertTrue(command.matches("mqadmin consumerStatus .*-g frozen -i .+ -s"), command);
     }
 
     @Test
