@@ -175,13 +175,18 @@ final class ProxyFile {
         for (Path file : files(start)) {
             Matcher found = SWITCHED_ON.matcher(text(file, start));
             while (found.find()) {
-                unmet(file.toString(), found.group(1), values).ifPresent(problems::add);
+                Optional<ConfigProblem> unmet = unmet(file.toString(), found.group(1), values);
+                if (replacesProxy) {
+                    unmet.ifPresent(problems::add);
+                } else if (unmet.isPresent()) {
+                    start.warnings()
+                            .add(advice(file.toString(), found.group(1), unmet.get().key()));
+                }
             }
         }
-        if (replacesProxy && !problems.isEmpty()) {
+        if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }
-        problems.forEach(problem -> start.warnings().add(problem.message()));
     }
 
     /** What the broker lacks for a switch of access control that is on in a file. */
@@ -193,11 +198,12 @@ final class ProxyFile {
         }
         ConfigKey key =
                 isAboutRules ? AccessKeys.AUTHORIZATION_ENABLED : AccessKeys.AUTHENTICATION_ENABLED;
-        return Optional.of(
-                broker.problem(
-                        key,
-                        "'%s' switches on %s, but the gRPC gateway follows the broker's settings alone: set %s=true there, or remove that file"
-                                .formatted(file, switchName, key.name())));
+        return Optional.of(broker.problem(key, advice(file, switchName, key.name())));
+    }
+
+    private static String advice(String file, String switchName, String key) {
+        return "'%s' switches on %s, but the gRPC gateway follows the broker's settings alone: set %s=true there, or remove that file"
+                .formatted(file, switchName, key);
     }
 
     /** Ours comes last, since every installation has one. */
