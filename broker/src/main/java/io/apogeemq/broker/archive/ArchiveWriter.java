@@ -58,15 +58,17 @@ final class ArchiveWriter {
         final ObjectIndex index;
         final List<byte[]> parts;
         final long skipped;
+        final long deleted;
         boolean isStored;
 
-        Upload(Chain chain, ObjectIndex index, List<byte[]> parts, long skipped) {
+        Upload(Chain chain, ObjectIndex index, List<byte[]> parts, NextObject content) {
             this.folder = chain.folder();
             this.number = chain.end();
             this.from = chain.offsets().next();
             this.index = index;
             this.parts = parts;
-            this.skipped = skipped;
+            this.skipped = content.skipped();
+            this.deleted = content.deleted();
         }
     }
 
@@ -233,8 +235,7 @@ final class ArchiveWriter {
         List<byte[]> parts =
                 object.records().finish(name, previous, settings, object.nextOffsets());
         return Optional.of(
-                new Upload(
-                        chain, ObjectReader.indexIn(name, parts.get(0)), parts, object.skipped()));
+                new Upload(chain, ObjectReader.indexIn(name, parts.get(0)), parts, object));
     }
 
     private Optional<Chain> chainOf(String topic) {
@@ -287,7 +288,7 @@ final class ArchiveWriter {
                 && archive.chains.update(
                         chain.folder(),
                         now -> now.equals(chain) ? now.continuingAt(object.nextOffsets()) : now)) {
-            reportSkipped(chain.topic(), object.skipped());
+            reportSkipped(chain.topic(), object.skipped(), object.deleted());
         }
     }
 
@@ -310,7 +311,7 @@ final class ArchiveWriter {
                                         : now);
         if (isRecorded) {
             bytesWritten.add(object.index.objectBytes());
-            reportSkipped(object.index.topic(), object.skipped);
+            reportSkipped(object.index.topic(), object.skipped, object.deleted);
         } else {
             // If the chain was only set back, the object may become the last copy, and stays.
             if (archive.chains.inFolder(object.folder).map(Chain::isDeleted).orElse(true)) {
@@ -323,7 +324,10 @@ final class ArchiveWriter {
         return true;
     }
 
-    private void reportSkipped(String topic, long messages) {
+    private void reportSkipped(String topic, long messages, long deleted) {
+        if (deleted > 0) { // the store counts the damaged ones itself
+            store.losses().deletedEarly(topic, deleted);
+        }
         if (messages > 0) {
             skipped.add(messages);
             log.error(

@@ -15,8 +15,9 @@ import java.util.Optional;
  *
  * @param nextOffsets by queue id
  * @param skipped messages behind the chain's end that were damaged, or that the log no longer had
+ * @param deleted those of them that the log no longer had
  */
-record NextObject(ObjectBuilder records, List<Long> nextOffsets, long skipped) {
+record NextObject(ObjectBuilder records, List<Long> nextOffsets, long skipped, long deleted) {
 
     /**
      * @param limits {@code maxBytes} is the wanted size. An object may get twice as large, and has at least one record
@@ -83,13 +84,16 @@ record NextObject(ObjectBuilder records, List<Long> nextOffsets, long skipped) {
         var records = new ObjectBuilder(chain.topic());
         List<Long> nextOffsets = new ArrayList<>();
         long passed = 0;
+        long deleted = 0;
         for (int queueId = 0; queueId < Math.max(waiting.queues(), chain.queues()); queueId++) {
-            long known = chain.nextOffset(queueId);
-            long from = known > 0 ? known : queues.minOffset(chain.topic(), queueId);
+            long inLog = queues.minOffset(chain.topic(), queueId);
+            // A chain that was set back to 0 knows the queue, and a new one begins with the log.
+            long from = queueId < chain.queues() ? chain.nextOffset(queueId) : inLog;
             long next = queues.copy(chain.topic(), queueId, from, limits, records);
             nextOffsets.add(next);
             passed += next - from;
+            deleted += Math.max(0, Math.min(next, inLog) - from);
         }
-        return new NextObject(records, nextOffsets, passed - records.messages());
+        return new NextObject(records, nextOffsets, passed - records.messages(), deleted);
     }
 }

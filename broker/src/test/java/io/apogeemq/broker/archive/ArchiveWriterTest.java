@@ -205,6 +205,9 @@ class ArchiveWriterTest {
                                 .status()
                                 .get("apogee.archiveSkippedMessages")
                                 .equals("" + (13 - kept.size())));
+        assertEquals(
+                "T=" + (13 - kept.size()),
+                broker.fixture.status().get("apogee.lostMessages.damaged"));
     }
 
     @Test

@@ -135,6 +135,26 @@ public final class Losses {
                 new Tally(messages, true));
     }
 
+    /** Notes messages that should have outlasted their log files. They join the open loss that has no place. */
+    public void deletedEarly(String topic, long messages) {
+        lock.lock();
+        try {
+            List<Loss> earlier =
+                    reported().stream()
+                            .filter(it -> it.cause() == Cause.DAMAGE && it.to() < 0)
+                            .toList();
+            Tally all =
+                    earlier.stream()
+                            .map(Loss::messages)
+                            .reduce(new Tally(Map.of(topic, messages), true), Tally::plus);
+            file.add(Cause.DAMAGE, State.REPORTED, -1, -1, 0, all);
+            earlier.forEach(file::remove);
+            file.trySave();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Durably notes that the master lacks this log from an offset on. A repeat changes nothing. */
     public void masterLacks(long from) throws IOException {
         lock.lock();
