@@ -47,6 +47,7 @@ public final class ClockGrace {
     private long seenMillis;
     private long seenNanos;
     private long savedMillis;
+    private boolean hasFile;
 
     /** @param newestMillis store time of the newest record; 0 if there is none */
     public ClockGrace(AtomicFile file, Clock clock, long newestMillis) {
@@ -104,18 +105,19 @@ public final class ClockGrace {
         }
     }
 
-    /** Ends the graces that are over. Saves after a jump, and often enough that idle time is no stop. */
+    /** Ends the graces that are over. Saves at once, after a jump, and often enough that idle time is no stop. */
     void keepUp() {
         ByteBuffer out;
         synchronized (this) {
             long over = timeAgo(GRACE_MILLIS);
-            if (Math.abs(seenMillis - savedMillis) < SAVE_INTERVAL_MILLIS) {
+            if (hasFile && Math.abs(seenMillis - savedMillis) < SAVE_INTERVAL_MILLIS) {
                 return;
             }
             jumps.removeIf(it -> it.toMillis <= over);
             while (jumps.size() > MAX_JUMPS) {
                 jumps.removeLast();
             }
+            hasFile = true;
             savedMillis = seenMillis;
             out = ByteBuffer.allocate(Long.BYTES + jumps.size() * JUMP_BYTES).putLong(seenMillis);
             jumps.forEach(it -> out.putLong(it.toMillis).putLong(it.millis));
@@ -138,6 +140,7 @@ public final class ClockGrace {
     }
 
     private void load(ByteBuffer in) {
+        hasFile = true;
         savedMillis = in.getLong();
         while (in.hasRemaining()) {
             jumps.addLast(new Jump(in.getLong(), in.getLong()));
