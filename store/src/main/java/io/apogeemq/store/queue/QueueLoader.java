@@ -512,6 +512,9 @@ public final class QueueLoader {
             }
             segment.lookAt(file, fileBytes / ConsumeQueueEntry.BYTES);
             int knownEnd = knownEnd(queueId, firstEntry(path), length, known);
+            if (knownEnd > 0 && stop.mayHaveLost() && hasLostTag(file, knownEnd - 1)) {
+                knownEnd = 0;
+            }
             int end = knownEnd > 0 ? knownEnd : segment.trustedEntries();
             if (knownEnd == 0
                     && end < fileBytes / ConsumeQueueEntry.BYTES
@@ -599,14 +602,30 @@ public final class QueueLoader {
      * may look like one with a smaller physical offset, which the log does not confirm.
      */
     private boolean isTorn(String topic, int queueId, long first, int index) throws IOException {
-        boolean isInTwoSectors =
-                index * ConsumeQueueEntry.BYTES / SECTOR_BYTES
-                        != ((index + 1) * ConsumeQueueEntry.BYTES - 1) / SECTOR_BYTES;
         int recordBytes = segment.recordBytes(index);
-        return isInTwoSectors
+        return isInTwoSectors(index)
                 && recordBytes != ConsumeQueueEntry.NO_MESSAGE
                 && !logView.confirms(
                         topic, queueId, first + index, segment.physicalOffset(index), recordBytes);
+    }
+
+    /** Whether only the first of an entry's two sectors was written. It then points to its record all the same. */
+    private boolean hasLostTag(StoreFile file, int index) throws IOException {
+        if (!isInTwoSectors(index) || segment.recordBytes(index) == ConsumeQueueEntry.NO_MESSAGE) {
+            return false;
+        }
+        long physicalOffset = pointsTo(file, (long) index * ConsumeQueueEntry.BYTES);
+        long tagsCode = entry.getLong(ConsumeQueueEntry.TAGS_CODE);
+        LogReplay replay = logView.replay();
+        return (int) tagsCode == 0
+                && physicalOffset >= stop.logMinOffset()
+                && replay.read(physicalOffset, Long.MAX_VALUE)
+                && RecordPlaces.tagsCode(replay.record()) != tagsCode;
+    }
+
+    private static boolean isInTwoSectors(int index) {
+        return index * ConsumeQueueEntry.BYTES / SECTOR_BYTES
+                != ((index + 1) * ConsumeQueueEntry.BYTES - 1) / SECTOR_BYTES;
     }
 
     /** Finds the first kept entry; the last segment has already been checked. */
