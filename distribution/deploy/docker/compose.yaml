@@ -1,4 +1,4 @@
-# A NameServer and a broker for development. In the unpacked archive:
+# A NameServer and a broker for development. In the unpacked distribution:
 #   docker compose -f deploy/docker/compose.yaml up --build --wait
 name: apogeemq
 
@@ -12,6 +12,7 @@ services:
       - --consoleBind=0.0.0.0
       - --consoleHosts=localhost,127.0.0.1
       - --externalPort=9877
+      - --apply=/etc/apogeemq/apply.yaml
       # The default, the host name, changes with each container.
       - brokerName=broker-a
       # Clients on the host ask at 127.0.0.1:9876, and are sent here.
@@ -30,6 +31,11 @@ services:
       - 127.0.0.1:8280:8280
     volumes:
       - state:/var/lib/apogeemq
+      # Topics, groups and users. MQ_APPLY takes the absolute path of another file.
+      - type: bind
+        source: ${MQ_APPLY:-./apply.yaml}
+        target: /etc/apogeemq/apply.yaml
+        read_only: true
     healthcheck:
       # Bash, because an image of a JRE need not have curl.
       test:

@@ -5,6 +5,8 @@ imagePullSecrets: []
 
 # No two members of a group on one node. Needs three nodes; false is for trying it out.
 spreadOverNodes: true
+# preferred spreads the members of a group over the zones that have room. required needs three zones. Or none.
+spreadOverZones: preferred
 nodeSelector: {}
 tolerations: []
 
@@ -14,9 +16,17 @@ updateStrategy: RollingUpdate
 # text or json
 logFormat: text
 
+# The brokers' service account, which gives them a web identity for the archive in S3.
+serviceAccount:
+  create: false
+  # Empty: RELEASE-broker if it is created, or else the namespace's default account.
+  name: ""
+  # For example, eks.amazonaws.com/role-arn.
+  annotations: {}
+
 # Names of Secrets that exist in the namespace. The chart creates none, and never reads them.
 secrets:
-  # Its entries become variables of every pod, such as APOGEE_INNER_CLIENT_AUTHENTICATION_CREDENTIALS.
+  # Its entries become variables of every server and of the apply Job, such as APOGEE_INNER_CLIENT_AUTHENTICATION_CREDENTIALS.
   env: ""
   # Its entries become files of every broker in /etc/apogeemq-secrets, for passwordKeyFile and plainAclFile.
   files: ""
@@ -75,3 +85,33 @@ broker:
   storage:
     size: 100Gi
     className: ""
+  # For the Services of grpc.
+  serviceAnnotations: {}
+  # namesrv, console and apply take these five too. The lists have the form that they have in a pod.
+  podAnnotations: {}
+  podLabels: {}
+  extraEnv: []
+  extraVolumes: []
+  extraVolumeMounts: []
+
+# The web console, behind the Service RELEASE-console. Without access control, it is read-only and hides messages.
+console:
+  enabled: false
+  # The names that browsers use besides those of the Service, such as that of an Ingress.
+  hosts: []
+  readOnly: false
+  serviceAnnotations: {}
+  javaOptions: ""
+  resources:
+    requests: {cpu: 50m, memory: 640Mi}
+    limits: {memory: 640Mi}
+
+# A Job that runs mqadmin apply after each install and upgrade.
+apply:
+  # The text of the file with topics, groups and users: --set-file apply.file=shop.yaml
+  file: ""
+  # The name of a Secret whose entries become variables of the Job, for the users' passwords.
+  secret: ""
+  resources:
+    requests: {cpu: 100m, memory: 512Mi}
+    limits: {memory: 512Mi}

@@ -1,7 +1,23 @@
 {{- $external := include "apogeemq.external" . | fromYaml }}
+{{- $account := .Values.serviceAccount | default dict }}
+{{- $accountName := $account.name }}
+{{- if $account.create }}
+{{- $accountName = $account.name | default (printf "%s-broker" .Release.Name) }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ quote $accountName }}
+  labels: {{- include "apogeemq.labels" (list . "broker") | nindent 4 }}
+  annotations: {{ toJson ($account.annotations | default dict) }}
+{{- else if $account.annotations }}
+{{- fail "the chart annotates only an account of its own: set serviceAccount.create=true" }}
+{{- end }}
 {{- range $index, $_ := .Values.broker.names }}
 {{- if or (eq . "namesrv") (not (regexMatch "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$" .)) }}
 {{- fail (printf "broker name '%s' can't name its pods: use a-z, 0-9 and '-', and not 'namesrv'" .) }}
+{{- end }}
+{{- if or (and (eq . "console") ($.Values.console).enabled) (and (eq . "apply") ($.Values.apply).file) }}
+{{- fail (printf "broker name '%s' is also that of another part of the chart: choose another name, or switch that part off" .) }}
 {{- end }}
 {{- $grpc := $.Values.broker.grpc | default false }}
 {{- $podSettings := list "brokerIP1=$(POD_IP)" }}
@@ -20,6 +36,7 @@
     "enableControllerMode" "true"
     "controllerAddr" (include "apogeemq.addresses" (list $ 9878))))
   "files" ($.Values.secrets | default dict).files
+  "account" $accountName
   "program" "mqbroker"
   "podSettings" $podSettings
   "group" (add1 $index)

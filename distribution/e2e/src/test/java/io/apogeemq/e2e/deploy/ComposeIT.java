@@ -35,16 +35,20 @@ class ComposeIT {
     void servesAndKeepsMessages() throws IOException {
         Node service = render().at("services", "apogeemq");
         assertNotEquals(0, checkHealth(service));
+        Node mount = service.at("volumes").items().get(1);
+        String example = Files.readString(Path.of(mount.text("source")));
+        String uncommented = example.substring(example.indexOf("# topics:")).replace("# ", "");
+        stage.write("container", mount.text("target"), uncommented);
         OsProcess first = start(service);
-        String topic;
+        String topic = "orders";
         Set<String> sent;
         try (OurClients clients = new OurClients("127.0.0.1:" + namesrvPort)) {
-            topic = clients.newTopic(2);
             sent = OurClients.send(clients.producer(), topic, 0, 10).keySet();
         }
 
         first.terminate();
         assertEquals(0, first.awaitExit(Deadline.LONG), first::toString);
+        stage.write("container", mount.text("target"), example);
         OsProcess second = start(service);
 
         try (AdminClient container = AdminClient.connect("127.0.0.1:" + externalPort)) {
@@ -83,6 +87,7 @@ class ComposeIT {
                         word.replace("=9877", "=" + externalPort)
                                 .replace("=apogeemq:10911", "=localhost:" + brokerPort));
         command.add("listenPort=" + brokerPort);
+        command.add("autoCreateTopicEnable=false");
         OsProcess server = stage.start("container", environment, command);
         server.awaitLine(line -> line.startsWith("The broker[broker-a,"), "of the broker");
         Deadline.await(() -> checkHealth(service) == 0, () -> "not healthy: " + server);

@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.common.topic.QueuePermission;
-import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
@@ -23,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -40,6 +39,7 @@ class HelmChartIT {
     @AutoClose private static final Stage STAGE = new Stage(HelmChartIT.class);
     private static final String CHART = STAGE.deployFile("helm/apogeemq").toString();
 
+    private final int consolePort = TestPorts.next();
     private int addresses;
 
     @Test
@@ -51,6 +51,10 @@ class HelmChartIT {
     @CsvSource({
         "image=, --set image",
         "broker.names={Broker_A}, 'Broker_A'",
+        "spreadOverZones=false, required or none",
+        "serviceAccount.annotations.role=archivist, serviceAccount.create",
+        "apply.file=shop.yaml, --set-file",
+        "'console.enabled=true,broker.names={console}', another name",
         "external.type=Ingress, LoadBalancer or NodePort",
         "external.type=LoadBalancer, external.domain",
         "'external.type=NodePort,external.sourceRanges={192.0.2.0/24}', firewall",
@@ -150,7 +154,8 @@ class HelmChartIT {
     void survivesTheLossOfPods() throws IOException {
         List<Node> objects =
                 render(
-                        "--set=broker.settings.mappedFileSizeCommitLog=16777216,external.type=NodePort");
+                        "--set=broker.settings.mappedFileSizeCommitLog=16777216,external.type=NodePort"
+                                + ",console.enabled=true,apply.file=topics: {Orders: {queues: 2}}");
         List<Pod> namesrvs = pods(objects, "namesrv");
         List<Pod> brokers = pods(objects, "broker-a");
         // Brokers first: the names of the others don't resolve yet.
@@ -158,8 +163,16 @@ class HelmChartIT {
         assumeTrue(
                 all.stream().flatMap(pod -> pod.ports().stream()).allMatch(TestPorts::isFree),
                 "a server on this machine has one of the chart's ports");
+        STAGE.write(
+                "apply",
+                "/etc/apogeemq/apply.yaml",
+                find(objects, "ConfigMap", "apply").text("data", "apply.yaml"));
+        OsProcess job = startClient(find(objects, "Job", "apply"));
         startAll(all);
-        createTopic(namesrvs);
+        assertEquals(0, job.awaitExit(Deadline.LONG), job::toString);
+        try (OsProcess console = startClient(find(objects, "Deployment", "console"))) {
+            Stage.awaitOk(console, "http://127.0.0.1:" + consolePort + "/api/v1/topics/" + TOPIC);
+        }
         Set<String> sent = new HashSet<>(send(namesrvs, 0));
 
         Pod master = awaitMaster(namesrvs, brokers);
@@ -202,14 +215,17 @@ class HelmChartIT {
         pods.forEach(Pod::awaitProbes);
     }
 
-    private static void createTopic(List<Pod> namesrvs) {
-        try (AdminClient admin = AdminClient.connect(addressesOf(namesrvs))) {
-            TopicConfig topic = TopicConfig.of(TOPIC, 2, 2, QueuePermission.READ_WRITE);
-            untilItWorks(
-                    () ->
-                            admin.topics()
-                                    .update(admin.cluster().master("broker-a").address(), topic));
+    /** Starts the pod of a Job or a Deployment, which needs no name in DNS. */
+    private OsProcess startClient(Node owner) throws IOException {
+        Node container = owner.at("spec", "template", "spec", "containers").items().get(0);
+        Map<String, String> environment = STAGE.imageEnvironment();
+        for (Node variable : container.at("env").items()) {
+            environment.put(variable.text("name"), variable.text("value"));
         }
+        environment.put("JAVA_OPT_EXT", "-Djdk.net.hosts.file=hosts");
+        List<String> command = new ArrayList<>(container.at("command").texts());
+        command.replaceAll(word -> word.replace("=8280", "=" + consolePort));
+        return STAGE.start(container.text("name"), environment, command);
     }
 
     /** Sends ten messages, as soon as the master has a slave in sync, and returns their keys. */

@@ -85,9 +85,14 @@ final class Stage implements AutoCloseable {
         return launch(host, variables, words);
     }
 
+    /** Starts a tool of the PATH. */
+    OsProcess begin(String... command) {
+        return launch("tool", Map.of(), List.of(command));
+    }
+
     /** Runs a tool to its end. */
     OsProcess finish(String... command) {
-        OsProcess tool = launch("tool", Map.of(), List.of(command));
+        OsProcess tool = begin(command);
         tool.awaitExit(Deadline.LONG);
         return tool;
     }

@@ -1,0 +1,6 @@
+# The broker of compose.yaml applies this file at each start. docs/operating/apply.md has the format.
+#
+# topics:
+#   orders: {queues: 8}
+# groups:
+#   billing: {retryMaxTimes: 5}
