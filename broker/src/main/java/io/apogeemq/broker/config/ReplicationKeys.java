@@ -84,6 +84,10 @@ public final class ReplicationKeys {
                     .range(0, Integer.MAX_VALUE)
                     .means("of brokers with equal logs, the one with the lowest number leads")
                     .build();
+    public static final ConfigKey PREFERRED_MASTER =
+            ConfigKey.bool("preferredMaster")
+                    .means("the lead returns to this broker when it has been in sync for a while")
+                    .build();
 
     public static final ConfigKey STANDBY_OF =
             ConfigKey.addresses("standbyOf")
@@ -112,6 +116,7 @@ public final class ReplicationKeys {
             CONTROLLER_ADDR,
             CONTROLLER_HEART_BEAT_TIMEOUT,
             BROKER_ELECTION_PRIORITY,
+            PREFERRED_MASTER,
             STANDBY_OF,
             SITE_NAME
         };
