@@ -1,10 +1,14 @@
 package io.apogeemq.server;
 
+import io.apogeemq.admin.Context;
+import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.console.Console;
 import io.apogeemq.console.ConsoleConfig;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 import org.apache.commons.cli.ParseException;
@@ -15,6 +19,8 @@ public final class ConsoleMain implements ServerProgram {
             """
             usage: mqconsole -n HOST:9876 [options]
               -n, --namesrvAddr LIST   the NameServers, as host:port;host:port (default: NAMESRV_ADDR)
+                  --context FOLDER     takes the NameServers and the CA from there (default:
+                                       APOGEE_CONTEXT); visitors still sign in as themselves
                   --port PORT          port of the console (default 8280; 0: any free port)
                   --bind ADDRESS       its address (default 127.0.0.1); on any but loopback it is
                                        read-only, and shows no content of messages, unless the
@@ -38,7 +44,9 @@ public final class ConsoleMain implements ServerProgram {
     @Override
     public Options options() {
         return ConsoleOptions.ALONE.addTo(
-                new Options().addOption("n", "namesrvAddr", true, "the NameServers"));
+                new Options()
+                        .addOption("n", "namesrvAddr", true, "the NameServers")
+                        .addOption(null, Context.OPTION, true, "the context"));
     }
 
     @Override
@@ -47,17 +55,15 @@ public final class ConsoleMain implements ServerProgram {
         if (!line.getArgList().isEmpty() || start.configFile().isPresent()) {
             throw new ParseException("mqconsole has no settings other than its options");
         }
-        String nameServers =
-                line.getOptionValue("n", start.environment().getOrDefault("NAMESRV_ADDR", ""));
+        Map<String, String> environment = withContext(start);
+        String nameServers = line.getOptionValue("n", environment.getOrDefault("NAMESRV_ADDR", ""));
         if (nameServers.isBlank()) {
             throw new ParseException("name the NameServers with -n, or in NAMESRV_ADDR");
         }
         ConsoleConfig config =
                 ConsoleOptions.ALONE
                         .read(line, ConsoleConfig.DEFAULT_PORT)
-                        .withTls(
-                                TlsStart.checkedSettings(
-                                        start.environment(), start.warnings()::add));
+                        .withTls(TlsStart.checkedSettings(environment, start.warnings()::add));
         Console console =
                 ConsoleOptions.ALONE.start(
                         start, config, nameServers, EventLoops.budgetOfThisProcess());
@@ -68,5 +74,16 @@ public final class ConsoleMain implements ServerProgram {
             throw new ParseException(e.getMessage());
         }
         return List.of(ConsoleOptions.line(console));
+    }
+
+    private static Map<String, String> withContext(Start start) throws ParseException {
+        Optional<String> option = Optional.ofNullable(start.line().getOptionValue(Context.OPTION));
+        try {
+            return Context.find(option, start.environment())
+                    .map(it -> it.over(start.environment()))
+                    .orElse(start.environment());
+        } catch (UsageProblem e) {
+            throw new ParseException(e.getMessage());
+        }
     }
 }

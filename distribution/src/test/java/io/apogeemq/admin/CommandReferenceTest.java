@@ -31,7 +31,7 @@ class CommandReferenceTest {
                         RocketMQ's tool. Options in **bold** are required; `mqadmin help COMMAND` explains all of them.
 
                         Every command takes `-n/--namesrvAddr` (or the environment variable `NAMESRV_ADDR`),
-                        [`--credentials`](../operating/mqadmin.md#credentials) and `--output json`,
+                        [`--context`](../operating/mqadmin.md#contexts), [`--credentials`](../operating/mqadmin.md#credentials) and `--output json`,
                         which prints one JSON object in one line. The exit code is 0 when everything was done, 1 when not, 2
                         when the command line is wrong; the reason is on standard error. `doctor` and `explainConsumer` exit with 3, 4
                         or 5 by what they find.

@@ -1,5 +1,6 @@
 package io.apogeemq.client.admin;
 
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.json.WireJson;
@@ -16,7 +17,8 @@ import java.util.SortedMap;
 
 /**
  * Operations on the controllers, which elect the masters of broker groups. Any controller can be
- * named: it knows their leader, which is asked.
+ * named: it knows their leader, which is asked. Of a list, {@code host:port;host:port}, the first that
+ * knows a leader counts.
  *
  * <p>Threads and errors: see {@link AdminClient}.
  */
@@ -100,6 +102,26 @@ public final class Controllers {
 
     /** The members of the group and its leader, as this controller knows them. */
     public ControllerMetadataResponseHeader metadata(String controller) {
+        String[] listed = controller.strip().split("[;,\\s]+", 0);
+        ControllerMetadataResponseHeader group = null;
+        MqException failure = new NotFoundException("'" + controller + "' names no controller");
+        for (String address : listed) {
+            try {
+                group = metadataOfOne(address);
+                if (!group.controllerLeaderAddress().isEmpty()) {
+                    break;
+                }
+            } catch (MqException e) {
+                failure = e;
+            }
+        }
+        if (group == null) {
+            throw failure;
+        }
+        return group;
+    }
+
+    private ControllerMetadataResponseHeader metadataOfOne(String controller) {
         return ask(
                 "the leader of the controllers",
                 controller,

@@ -38,6 +38,36 @@ public final class CommandLines {
         return new Arguments(line);
     }
 
+    /** What a command line says, even if it lacks required options. */
+    static Arguments readPartly(
+            Options options, List<String> words, Function<String, Optional<String>> whyMissing) {
+        Options optional = new Options();
+        for (Option option : options.getOptions()) {
+            Option copy = (Option) option.clone();
+            copy.setRequired(false);
+            optional.addOption(copy);
+        }
+        return new Arguments(parse(optional, words, whyMissing));
+    }
+
+    /** The words that give their defaults to the required options that are missing. */
+    static List<String> defaults(
+            Options options, Arguments given, Function<String, Optional<String>> defaultOf) {
+        List<String> words = new ArrayList<>();
+        for (Option option : options.getOptions()) {
+            String name = option.getLongOpt();
+            OptionGroup group = options.getOptionGroup(option);
+            boolean isMissing =
+                    group == null
+                            ? option.isRequired() && !given.has(name)
+                            : group.isRequired() && group.getNames().stream().noneMatch(given::has);
+            if (isMissing) {
+                defaultOf.apply(name).ifPresent(value -> words.add("--" + name + "=" + value));
+            }
+        }
+        return words;
+    }
+
     /**
      * Parses a command line with positional arguments, which {@code line().getArgList()} returns.
      *

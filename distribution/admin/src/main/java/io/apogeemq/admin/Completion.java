@@ -20,13 +20,14 @@ final class Completion {
             # Completion of mqadmin. In ~/.bashrc: eval "$(mqadmin completion bash)"
             _mqadmin() {
                 local word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD-1]}
-                local commands=%s words= valued= files=
-                if [ "$COMP_CWORD" -eq 1 ]; then
-                    words="$commands help completion --version"
+                local commands=%s words= valued= files=--context at=1
+                [ "${COMP_WORDS[1]}" = --context ] && [ "$COMP_CWORD" -gt 1 ] && at=3
+                if [ "$COMP_CWORD" -eq $at ]; then
+                    words="$commands help completion --context --version"
                 else
-                    case ${COMP_WORDS[1]} in
-                        help) [ "$COMP_CWORD" -eq 2 ] && words=$commands ;;
-                        completion) [ "$COMP_CWORD" -eq 2 ] && words='bash zsh' ;;
+                    case ${COMP_WORDS[at]} in
+                        help) [ "$COMP_CWORD" -eq $((at + 1)) ] && words=$commands ;;
+                        completion) [ "$COMP_CWORD" -eq $((at + 1)) ] && words='bash zsh' ;;
             %s
                     esac
                 fi
@@ -52,8 +53,13 @@ final class Completion {
                 local -a known=(
             %s
                 )
+                if [[ $words[2] == --context ]] && (( CURRENT > 2 )); then
+                    (( CURRENT == 3 )) && { _files; return }
+                    shift 2 words
+                    (( CURRENT -= 2 ))
+                fi
                 if (( CURRENT == 2 )); then
-                    known+=('help:explain a command' 'completion:print a script for a shell' '--version:print the version')
+                    known+=('help:explain a command' 'completion:print a script for a shell' '--context:choose a cluster' '--version:print the version')
                     _describe command known
                     return
                 fi
@@ -165,7 +171,9 @@ final class Completion {
 
     private static boolean takesFile(Option option) {
         return option.hasArg()
-                && option.getLongOpt().matches("(?i).*(file|filename|path|dir|directory|folder)");
+                && option.getLongOpt()
+                        .matches(
+                                "(?i).*(file|filename|path|dir|directory|folder|context|certificates)");
     }
 
     private static String quoted(String text) {

@@ -17,6 +17,7 @@ public final class HelpText {
     void printAll(CommandTable table) {
         out.println("Administration of ApogeeMQ and RocketMQ clusters.");
         out.println("usage: mqadmin <command> -n <name servers> [options]");
+        out.println("       mqadmin --context <folder> <command> [options]");
         int width =
                 2 + table.commands().stream().mapToInt(it -> it.name().length()).max().orElse(0);
         for (Subject subject : Subject.values()) {

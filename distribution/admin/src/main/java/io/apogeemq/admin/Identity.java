@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.apache.commons.cli.Option;
 
 /**
- * The user as whom mqadmin signs: from {@code --credentials}, else the environment, else {@code
+ * The user as whom mqadmin signs: from {@code --credentials}, else the context, the environment or {@code
  * conf/tools.yml}. No option takes the secret itself, since other users can see command lines.
  *
  * @param source where the credentials were found, for messages
@@ -20,26 +20,32 @@ record Identity(Credentials credentials, String source) {
 
     static Option option() {
         return OptionTexts.value(
-                OPTION, "file with accessKey and secretKey (default: environment, conf/tools.yml)");
+                OPTION,
+                "file with accessKey and secretKey (default: context, environment, conf/tools.yml)");
     }
 
     /** @throws UsageProblem if the credentials that come first are unusable */
-    static Identity find(Arguments arguments, Map<String, String> environment) {
+    static Identity find(
+            Arguments arguments, Optional<Context> context, Map<String, String> environment) {
         try {
             if (arguments.has(OPTION)) {
                 Path file = Path.of(arguments.require(OPTION));
                 return new Identity(Credentials.read(file), "'" + file + "'");
             }
+            Optional<Identity> ofContext = context.map(it -> ofFile(it.file()));
+            if (ofContext.isPresent() && ofContext.get().credentials.isPresent()) {
+                return ofContext.get();
+            }
             var given = new Identity(Credentials.fromEnvironment(environment), "the environment");
             return given.credentials.isPresent()
                     ? given
-                    : toolsFile(environment).map(Identity::ofTools).orElse(given);
+                    : toolsFile(environment).map(Identity::ofFile).orElse(given);
         } catch (IllegalArgumentException e) {
             throw new UsageProblem(e.getMessage());
         }
     }
 
-    private static Identity ofTools(Path file) {
+    private static Identity ofFile(Path file) {
         return new Identity(Credentials.readOrNone(file), "'" + file + "'");
     }
 

@@ -9,6 +9,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.tls.ClientTls;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,7 +36,7 @@ public final class Invocation implements AutoCloseable {
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Arguments arguments;
-    private final String nameServers; // empty: none given
+    private final Destination destination;
     private final Identity identity;
     private final boolean isJson;
     private final PrintStream out;
@@ -45,13 +46,13 @@ public final class Invocation implements AutoCloseable {
 
     Invocation(
             Arguments arguments,
-            String nameServers,
+            Destination destination,
             Identity identity,
             boolean isJson,
             PrintStream out,
             PrintStream err) {
         this.arguments = requireNonNull(arguments, "arguments");
-        this.nameServers = requireNonNull(nameServers, "nameServers");
+        this.destination = requireNonNull(destination, "destination");
         this.identity = requireNonNull(identity, "identity");
         this.isJson = isJson;
         this.out = requireNonNull(out, "out");
@@ -69,10 +70,15 @@ public final class Invocation implements AutoCloseable {
 
     /** Addresses of the NameServers, {@code host:port;host:port}. */
     public String nameServers() {
-        if (nameServers.isEmpty()) {
+        if (destination.nameServers().isEmpty()) {
             throw new UsageProblem(NO_NAME_SERVER);
         }
-        return nameServers;
+        return destination.nameServers();
+    }
+
+    /** The context that the option or the variable names. */
+    public Optional<Context> context() {
+        return destination.context();
     }
 
     /**
@@ -82,7 +88,8 @@ public final class Invocation implements AutoCloseable {
      */
     public AdminClient admin() {
         if (admin == null) {
-            Optional<String> server = nameServers.isEmpty() ? namedServer() : Optional.empty();
+            Optional<String> server =
+                    destination.nameServers().isEmpty() ? namedServer() : Optional.empty();
             admin =
                     server.map(address -> AdminClient.direct(address, this::secure))
                             .orElseGet(() -> AdminClient.connect(nameServers(), this::secure));
@@ -107,7 +114,12 @@ public final class Invocation implements AutoCloseable {
 
     /** Gives further connections what those of {@link #admin} have. */
     public void secure(ClientConnections.Builder connections) {
-        connections.credentials(credentials());
+        connections.credentials(credentials()).tls(tls());
+    }
+
+    /** Whether and how connections are encrypted. */
+    public ClientTls tls() {
+        return ClientTls.ofProcess(destination.environment());
     }
 
     /** Who signs the requests. */

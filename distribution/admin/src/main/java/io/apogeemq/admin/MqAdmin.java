@@ -8,10 +8,13 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.commons.cli.Options;
 
 /**
@@ -23,7 +26,6 @@ public final class MqAdmin {
     private static final int DONE = 0;
     private static final int FAILED = 1;
     private static final int INVALID_USAGE = 2;
-    private static final String NAME_SERVERS = "NAMESRV_ADDR";
 
     private final CommandTable table;
     private final PrintStream out;
@@ -66,7 +68,13 @@ public final class MqAdmin {
         return new PrintStream(new FileOutputStream(descriptor), false, StandardCharsets.UTF_8);
     }
 
-    private int run(String[] args) {
+    private int run(String[] line) {
+        int start = contextWords(line);
+        if (start > line.length) {
+            complain("mqadmin: --context needs a value");
+            return INVALID_USAGE;
+        }
+        String[] args = Arrays.copyOfRange(line, start, line.length);
         if (args.length == 0 || args[0].equals("-h") || args[0].equals("--help")) {
             new HelpText(out).printAll(table);
             return DONE;
@@ -82,12 +90,22 @@ public final class MqAdmin {
             return unknownCommand(args[0]);
         }
         Options options = withCommonOptions(command.get().options());
-        List<String> words = List.of(args).subList(1, args.length);
+        List<String> words = new ArrayList<>(List.of(line));
+        words.remove(start);
         if (words.contains("-h") || words.contains("--help")) {
             new HelpText(out).print(command.get(), options);
             return DONE;
         }
         return run(command.get(), options, words);
+    }
+
+    /** How many words a {@code --context} takes before the command's name. */
+    private static int contextWords(String[] line) {
+        String first = line.length == 0 ? "" : line[0];
+        if (first.equals("--context")) {
+            return 2;
+        }
+        return first.startsWith("--context=") ? 1 : 0;
     }
 
     private int help(String[] args) {
@@ -179,7 +197,13 @@ public final class MqAdmin {
                         "n",
                         "namesrvAddr",
                         "name servers, host:port;host:port (default: environment "
-                                + NAME_SERVERS
+                                + Destination.NAME_SERVERS
+                                + ")"));
+        options.addOption(
+                OptionTexts.value(
+                        Context.OPTION,
+                        "folder with a cluster's addresses, credentials and CA (default: environment "
+                                + Context.VARIABLE
                                 + ")"));
         options.addOption(Identity.option());
         options.addOption(OptionTexts.value("output", "text or json (default: text)"));
@@ -189,20 +213,25 @@ public final class MqAdmin {
     }
 
     private Invocation read(Command command, Options options, List<String> words) {
-        Arguments arguments =
-                CommandLines.read(options, words, word -> NotOffered.option(command.name(), word));
+        Function<String, Optional<String>> whyMissing =
+                word -> NotOffered.option(command.name(), word);
+        Arguments given = CommandLines.readPartly(options, words, whyMissing);
+        if (given.has(Context.OPTION) && given.line().getOptionValues(Context.OPTION).length > 1) {
+            throw new UsageProblem("--context can be given only once");
+        }
+        Destination destination = Destination.of(given, environment);
+        List<String> completed =
+                new ArrayList<>(CommandLines.defaults(options, given, destination::defaultOf));
+        completed.addAll(words);
+        Arguments arguments = CommandLines.read(options, completed, whyMissing);
         String output = arguments.text("output").orElse("text").toLowerCase(Locale.ROOT);
         if (!output.equals("text") && !output.equals("json")) {
             throw new UsageProblem("--output '" + output + "' must be text or json");
         }
-        String nameServers =
-                arguments
-                        .text("namesrvAddr")
-                        .orElseGet(() -> environment.getOrDefault(NAME_SERVERS, "").trim());
         return new Invocation(
                 arguments,
-                nameServers,
-                Identity.find(arguments, environment),
+                destination,
+                Identity.find(arguments, destination.context(), environment),
                 output.equals("json"),
                 out,
                 err);

@@ -57,7 +57,9 @@ class CompletionTest {
                         "--readQueueNums",
                         "json",
                         "",
-                        "zsh"),
+                        "zsh",
+                        "wipeWritePerm",
+                        "--readQueueNums"),
                 run(
                         "bash",
                         BASH,
@@ -66,7 +68,9 @@ class CompletionTest {
                         "mqadmin updateTopic -t orders --rea",
                         "mqadmin topicList --output j",
                         "mqadmin updateTopic -t ",
-                        "mqadmin completion z"));
+                        "mqadmin completion z",
+                        "mqadmin --context admin wip",
+                        "mqadmin --context admin updateTopic --rea"));
     }
 
     @Test
@@ -80,7 +84,10 @@ class CompletionTest {
                         "updateTopic -t orders --readQueueNums",
                         "topicList --output json",
                         "updateTopicList -f topics.json",
-                        "electMaster -bn a --controllerAddress"),
+                        "electMaster -bn a --controllerAddress",
+                        "--context topics.json",
+                        "--context admin wipeWritePerm",
+                        "--context admin updateTopic --readQueueNums"),
                 run(
                         "zsh",
                         ZSH,
@@ -89,7 +96,10 @@ class CompletionTest {
                         "mqadmin updateTopic -t orders --rea",
                         "mqadmin topicList --output j",
                         "mqadmin updateTopicList -f top",
-                        "mqadmin electMaster -bn a --con"));
+                        "mqadmin electMaster -bn a --contr",
+                        "mqadmin --context top",
+                        "mqadmin --context admin wip",
+                        "mqadmin --context admin updateTopic --rea"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.apogeemq.remoting.tls;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -76,7 +77,12 @@ public final class ClientTls {
      * @throws io.apogeemq.common.config.ConfigException if a value is wrong
      */
     public static ClientTls ofProcess() {
-        return TlsSettings.ofClient(System.getProperties(), System.getenv());
+        return ofProcess(System.getenv());
+    }
+
+    /** The same with these variables in place of the environment. */
+    public static ClientTls ofProcess(Map<String, String> environment) {
+        return TlsSettings.ofClient(System.getProperties(), environment);
     }
 
     /** Presents a certificate to servers that ask for one. */

@@ -9,7 +9,6 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.bench.BenchOptions.Load;
 import io.apogeemq.admin.bench.BenchOptions.Way;
-import io.apogeemq.remoting.tls.ClientTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,7 +124,7 @@ public final class BenchCommand implements CommandList {
                 way,
                 nameServers,
                 call.credentials(),
-                ClientTls.ofProcess(),
+                call.tls(),
                 arguments.text("topic").orElse("Bench"),
                 topics(arguments, load, way, queues),
                 arguments.has("keepTopics"),

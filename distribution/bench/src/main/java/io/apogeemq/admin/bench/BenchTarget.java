@@ -35,7 +35,10 @@ final class BenchTarget {
     /** Asks each NameServer in turn: one that has just started knows no broker yet. */
     private BrokerNode findMaster() {
         for (String nameServer : admin.nameServers().addresses()) {
-            try (AdminClient one = AdminClient.connect(nameServer, options.credentials())) {
+            try (AdminClient one =
+                    AdminClient.connect(
+                            nameServer,
+                            it -> it.credentials(options.credentials()).tls(options.tls()))) {
                 List<BrokerNode> masters = one.cluster().masters();
                 if (!masters.isEmpty()) {
                     return masters.get(0);

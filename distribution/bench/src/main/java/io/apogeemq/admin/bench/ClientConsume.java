@@ -29,6 +29,7 @@ final class ClientConsume implements LoadRun {
                 PushConsumer.builder()
                         .nameServers(options.nameServers())
                         .credentials(options.credentials())
+                        .tls(options.tls())
                         .group("bench-" + System.nanoTime()) // a new group reads what was stored
                         // before
                         .subscribe(options.topic())

@@ -35,6 +35,7 @@ final class ClientProduce implements LoadRun {
                 Producer.builder()
                         .nameServers(options.nameServers())
                         .credentials(options.credentials())
+                        .tls(options.tls())
                         .group("bench");
         this.producer =
                 (isFlood() ? builder.maxInFlight(window(), MAX_BYTES_IN_FLIGHT) : builder).build();

@@ -24,6 +24,7 @@ final class ClientTransactions implements LoadRun {
                                 Producer.builder()
                                         .nameServers(options.nameServers())
                                         .credentials(options.credentials())
+                                        .tls(options.tls())
                                         .group("bench-transactions"))
                         .checker(half -> TransactionState.COMMIT)
                         .build();
