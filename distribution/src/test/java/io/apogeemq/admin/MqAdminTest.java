@@ -46,7 +46,11 @@ class MqAdminTest {
             assertTrue(asked.out().contains("--" + option.getLongOpt()), option.getLongOpt());
         }
         for (String example : command.examples()) {
-            String whole = "mqadmin " + command.name() + " -n localhost:9876 " + example;
+            String address =
+                    command.isOffline() || example.startsWith("--context")
+                            ? " "
+                            : " -n localhost:9876 ";
+            String whole = "mqadmin " + command.name() + address + example;
             assertTrue(asked.out().contains(whole.trim()), whole);
         }
     }

@@ -17,6 +17,7 @@ import org.apache.commons.cli.Options;
  * @param options command-specific options; all commands also have {@code -n}, {@code --output},
  *     {@code --verbose} and {@code -h}
  * @param examples arguments that follow {@code mqadmin NAME -n localhost:9876}
+ * @param isOffline whether it works without any cluster, so that its examples name none
  */
 public record Command(
         Subject subject,
@@ -24,7 +25,14 @@ public record Command(
         String purpose,
         Options options,
         List<String> examples,
+        boolean isOffline,
         Consumer<Invocation> action) {
+
+    /** An example as a whole command line. */
+    String commandLine(String example) {
+        boolean needsAddress = !isOffline && !example.startsWith("--context");
+        return ("mqadmin " + name + (needsAddress ? " -n localhost:9876 " : " ") + example).strip();
+    }
 
     /** Begins a command. Its help lists the options in the order in which they are added. */
     public static Builder named(String name, Subject subject) {
@@ -87,7 +95,12 @@ public record Command(
 
         /** Ends the command with its action. */
         public Command runs(Consumer<Invocation> action) {
-            return new Command(subject, name, purpose, options, examples, action);
+            return new Command(subject, name, purpose, options, examples, false, action);
+        }
+
+        /** The same for a command that connects to no server. */
+        public Command runsOffline(Consumer<Invocation> action) {
+            return new Command(subject, name, purpose, options, examples, true, action);
         }
     }
 }

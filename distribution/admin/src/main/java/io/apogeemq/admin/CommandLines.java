@@ -97,7 +97,7 @@ public final class CommandLines {
                                                     + reason))
                     .orElseGet(() -> unknownOption(options, e.getOption()));
         } catch (MissingOptionException e) {
-            throw new UsageProblem("missing " + missing(e));
+            throw new UsageProblem("missing " + missing(options, e));
         } catch (MissingArgumentException e) {
             throw new UsageProblem(names(e.getOption()) + " needs a value");
         } catch (AlreadySelectedException e) {
@@ -149,13 +149,13 @@ public final class CommandLines {
                                 .orElse(""));
     }
 
-    private static String missing(MissingOptionException e) {
+    private static String missing(Options options, MissingOptionException e) {
         List<String> names = new ArrayList<>();
         for (Object missing : e.getMissingOptions()) {
             if (missing instanceof OptionGroup group) {
                 names.add(String.join(" or ", names(group)));
             } else {
-                names.add("-" + missing);
+                names.add((options.hasLongOption(missing.toString()) ? "--" : "-") + missing);
             }
         }
         return String.join(", ", names);

@@ -3,6 +3,7 @@ package io.apogeemq.admin;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.NearestName;
+import io.apogeemq.node.ClusterPlan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -113,6 +114,13 @@ public final class Context {
     /** As {@code host:port;host:port}. */
     public Optional<String> controllers() {
         return value("controllerAddr");
+    }
+
+    /** The hosts of the NameServers, since every node has one. */
+    public List<String> nodes() {
+        return ClusterPlan.split(nameServers()).stream()
+                .map(it -> it.replaceAll("[\\[\\]]|:\\d+$", ""))
+                .toList();
     }
 
     public Optional<String> clusterName() {

@@ -43,8 +43,8 @@ public final class HelpText {
         printOptions(out, options);
         out.println();
         out.println("Examples");
-        String start = "  mqadmin " + command.name() + " -n localhost:9876 ";
-        command.examples().forEach(example -> out.println((start + example).stripTrailing()));
+
+        command.examples().forEach(example -> out.println("  " + command.commandLine(example)));
     }
 
     /** Prints one line per option, with a star for required ones. */

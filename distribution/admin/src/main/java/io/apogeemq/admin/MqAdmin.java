@@ -219,7 +219,8 @@ public final class MqAdmin {
         if (given.has(Context.OPTION) && given.line().getOptionValues(Context.OPTION).length > 1) {
             throw new UsageProblem("--context can be given only once");
         }
-        Destination destination = Destination.of(given, environment);
+        Destination destination =
+                Destination.of(given, command.isOffline() ? Map.of() : environment);
         List<String> completed =
                 new ArrayList<>(CommandLines.defaults(options, given, destination::defaultOf));
         completed.addAll(words);

@@ -67,6 +67,7 @@ import io.apogeemq.admin.metadata.ImportMetadata;
 import io.apogeemq.admin.metadata.UpdateLists;
 import io.apogeemq.admin.migrate.Migrate;
 import io.apogeemq.admin.migrate.MigrateCheck;
+import io.apogeemq.admin.setup.InitCluster;
 import io.apogeemq.admin.standby.StandbyForget;
 import io.apogeemq.admin.standby.StandbyPromote;
 import io.apogeemq.admin.standby.StandbyRejoin;
@@ -117,6 +118,7 @@ public final class AllCommands implements CommandList {
                 SkipAccumulated.command(),
                 SkipMessage.command(),
                 CloneGroupOffset.command(),
+                InitCluster.command(),
                 ClusterList.command(),
                 DoctorCommand.command(),
                 BrokerStatus.command(),

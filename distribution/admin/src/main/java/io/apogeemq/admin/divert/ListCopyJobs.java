@@ -38,6 +38,7 @@ public final class ListCopyJobs {
                         .addOption(OptionTexts.required("b", "brokerAddr", "address of a master"))
                         .addOptionGroup(changes),
                 List.of("-b 127.0.0.1:10911"),
+                false,
                 ListCopyJobs::run);
     }
 

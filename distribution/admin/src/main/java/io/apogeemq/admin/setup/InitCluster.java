@@ -1,0 +1,139 @@
+package io.apogeemq.admin.setup;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.node.ClusterPlan;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The command initCluster: writes a folder for each node of a new cluster, and one for its administrator. */
+public final class InitCluster {
+    private static final String NEXT_STEPS =
+            """
+
+            Copy each node's folder to its machine, and start it there, or install its apogeemq.service:
+              bin/mqnode %1$s
+            Keep %2$s to yourself. Check the cluster, and create topics and users, with it:
+              bin/mqadmin --context %2$s doctor
+            The console is at %3$s, and the password of 'admin' is in context.conf.
+
+            An application needs a user of its own, a copy of %4$s, and these settings:
+              NameServers       %5$s
+              gRPC endpoints    %6$s
+              our client        -Dtls.enable=true -Dtls.client.trustCertPath=ca.pem
+              Apache's clients  -Dtls.enable=true -Dtls.client.trustCertPath=ca.pem -Dtls.client.authServer=true -Dtls.test.mode.enable=false
+              gRPC SDK          TLS on, which is the default in Java
+            """;
+
+    private InitCluster() {}
+
+    public static Command command() {
+        return Command.named("initCluster", Subject.CLUSTER)
+                .purpose("write the settings, secrets and certificates of a new cluster")
+                .required(
+                        null,
+                        "nodes",
+                        "host names or addresses of the machines, as applications reach them")
+                .value("dir", "where the folders go (default: cluster)")
+                .value("replicaSets", "number of replica sets (default: one for each node)")
+                .with(Authority.options())
+                .examples(
+                        "--nodes mq1,mq2,mq3 --dir cluster",
+                        "--nodes 10.0.0.1,10.0.0.2,10.0.0.3 --replicaSets 1 --certificates issued")
+                .runsOffline(InitCluster::run);
+    }
+
+    private static void run(Invocation call) {
+        Arguments arguments = call.arguments();
+        ClusterPlan plan = plan(arguments);
+        Path dir = Path.of(arguments.has("dir") ? arguments.require("dir") : "cluster");
+        requireRoom(dir, plan);
+        Authority authority = Authority.ofNewCluster(arguments);
+        Secrets secrets = Secrets.generate();
+        NewFiles files = new NewFiles();
+        for (String node : plan.nodes()) {
+            NodeFolder.addSettings(files, plan, node);
+            NodeFolder.addSecrets(files, NodeFolder.of(node), secrets);
+            NodeFolder.addCertificates(
+                    files, NodeFolder.of(node), authority, authority.issue(node));
+        }
+        AdminFolder.add(files, plan, secrets, authority);
+        files.writeInto(dir);
+        print(call, plan, dir);
+    }
+
+    private static ClusterPlan plan(Arguments arguments) {
+        List<String> nodes =
+                ClusterPlan.split(arguments.require("nodes")).stream()
+                        .map(NodeName::checked)
+                        .toList();
+        try {
+            return new ClusterPlan(
+                    nodes, arguments.intOr("replicaSets", nodes.size(), 1, nodes.size()));
+        } catch (IllegalArgumentException e) {
+            throw new UsageProblem("--nodes: " + e.getMessage());
+        }
+    }
+
+    private static void requireRoom(Path dir, ClusterPlan plan) {
+        if (Files.exists(dir) && !Files.isDirectory(dir)) {
+            throw new CommandFailed("'" + dir + "' is a file; name a folder with --dir");
+        }
+        Optional<Path> taken =
+                Stream.concat(
+                                Stream.of(AdminFolder.NAME),
+                                plan.nodes().stream().map(NodeFolder::of))
+                        .map(dir::resolve)
+                        .filter(it -> Files.exists(it, LinkOption.NOFOLLOW_LINKS))
+                        .findFirst();
+        if (taken.isPresent()) {
+            throw new CommandFailed(
+                    "'"
+                            + taken.get()
+                            + "' exists, and is never overwritten; name another folder with --dir");
+        }
+    }
+
+    private static void print(Invocation call, ClusterPlan plan, Path dir) {
+        List<String> folders =
+                plan.nodes().stream()
+                        .map(node -> dir.resolve(NodeFolder.of(node)).toString())
+                        .toList();
+        Path admin = dir.resolve(AdminFolder.NAME);
+        Path ca = admin.resolve(Authority.CERTIFICATE_FILE);
+        String console =
+                "https://"
+                        + ClusterPlan.inUrl(plan.nodes().get(0))
+                        + ":"
+                        + ClusterPlan.CONSOLE_PORT;
+        call.answerMembers(
+                json ->
+                        json.strings("folders", folders)
+                                .member("context", admin.toString())
+                                .member("caFile", ca.toString())
+                                .member("namesrvAddr", plan.nameServers())
+                                .member("grpcEndpoints", plan.grpcEndpoints())
+                                .member("console", console),
+                out -> {
+                    out.println("Wrote " + String.join(", ", folders) + " and " + admin + ".");
+                    NEXT_STEPS
+                            .formatted(
+                                    folders.get(0),
+                                    admin,
+                                    console,
+                                    ca,
+                                    plan.nameServers(),
+                                    plan.grpcEndpoints())
+                            .lines()
+                            .forEach(out::println);
+                });
+    }
+}

@@ -1,0 +1,102 @@
+package io.apogeemq.admin.setup;
+
+import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.node.NodeFiles;
+import io.apogeemq.remoting.tls.CertifiedKey;
+import io.apogeemq.remoting.tls.Pem;
+import java.nio.file.Path;
+
+/** What a new node gets in its folder. Threads: pure functions. */
+final class NodeFolder {
+    private static final String SETTINGS =
+            """
+            # Start this node with: bin/mqnode THIS_FOLDER
+            nodeName=%s
+
+            # These two lines are the same on all nodes.
+            nodes=%s
+            replicaSets=%s
+
+            # Messages and logs are kept in this folder, unless you name another.
+            #stateDir=/data/apogeemq
+
+            # Any setting of a broker can follow, and holds for all brokers of this node.
+            #fileReservedTime=72
+            """;
+    private static final String SECRETS =
+            """
+            # The first user. Change its password with 'mqadmin updateUser', and not here.
+            initAuthenticationUser={"username":"%s","password":"%s"}
+            # With this the servers prove themselves to each other. It is the same on all nodes.
+            innerClientAuthenticationCredentials={"accessKey":"%s","secretKey":"%s"}
+            """;
+    private static final String UNIT =
+            """
+            # Expects the distribution in /opt/apogeemq, and this folder in /var/lib/apogeemq. As root:
+            #   useradd --system --home-dir /var/lib/apogeemq --shell /usr/sbin/nologin apogeemq
+            #   cp apogeemq.service /etc/systemd/system && systemctl enable --now apogeemq
+            [Unit]
+            Description=ApogeeMQ node %1$s
+            Documentation=file:/opt/apogeemq/docs/operating/production.md
+            Wants=network-online.target
+            After=network-online.target
+
+            [Service]
+            Type=exec
+            User=apogeemq
+            Environment=APOGEE_LOG_TO=stdout
+            EnvironmentFile=-/etc/default/apogeemq
+            ExecStart=/opt/apogeemq/bin/mqnode /var/lib/apogeemq/%1$s
+            SyslogIdentifier=apogeemq
+            Restart=on-failure
+            RestartSec=2
+            # A wrong option or setting stays wrong.
+            RestartPreventExitStatus=2 6
+            TimeoutStopSec=120
+            LimitNOFILE=65536
+
+            # systemd hands this folder to the user. If you set stateDir, add it as ReadWritePaths.
+            StateDirectory=apogeemq/%1$s
+            StateDirectoryMode=0700
+            ProtectSystem=strict
+            ProtectHome=yes
+            PrivateTmp=yes
+            NoNewPrivileges=yes
+            CapabilityBoundingSet=
+
+            [Install]
+            WantedBy=multi-user.target
+            """;
+
+    private NodeFolder() {}
+
+    /** Its name. The colons of an IPv6 address would mean something else to scp, systemd and Windows. */
+    static Path of(String node) {
+        return Path.of(node.replace(':', '_'));
+    }
+
+    static void addSettings(NewFiles files, ClusterPlan plan, String node) {
+        files.add(
+                of(node).resolve(NodeFiles.SETTINGS),
+                SETTINGS.formatted(node, String.join(",", plan.nodes()), plan.replicaSets()));
+        files.add(of(node).resolve("apogeemq.service"), UNIT.formatted(of(node)));
+    }
+
+    static void addSecrets(NewFiles files, Path folder, Secrets secrets) {
+        files.addSecret(
+                folder.resolve(NodeFiles.SECRETS),
+                SECRETS.formatted(
+                        secrets.admin().accessKey(),
+                        secrets.admin().secretKey(),
+                        secrets.servers().accessKey(),
+                        secrets.servers().secretKey()));
+        files.addSecret(folder.resolve(NodeFiles.PASSWORD_KEY), secrets.passwordKey() + "\n");
+    }
+
+    static void addCertificates(
+            NewFiles files, Path folder, Authority authority, CertifiedKey own) {
+        files.add(folder.resolve(NodeFiles.CA), Pem.of(authority.trusted()));
+        files.add(folder.resolve(NodeFiles.CERTIFICATE), Pem.of(own.chain()));
+        files.addSecret(folder.resolve(NodeFiles.KEY), Pem.of(own.key()));
+    }
+}

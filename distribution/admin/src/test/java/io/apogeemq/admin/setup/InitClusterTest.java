@@ -1,0 +1,206 @@
+package io.apogeemq.admin.setup;
+
+import static io.apogeemq.admin.CommandLineRun.assertDone;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.admin.Context;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.node.NodeFiles;
+import io.apogeemq.remoting.tls.CertifiedKey;
+import io.apogeemq.remoting.tls.KeyFiles;
+import io.apogeemq.remoting.tls.Pem;
+import io.apogeemq.remoting.tls.TestAuthority;
+import io.apogeemq.remoting.tls.TlsException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class InitClusterTest {
+    private static final List<String> NODES = List.of("1-mq.example", "192.0.2.7", "2001:db8::7");
+
+    @TempDir static Path generated;
+    private static CommandLineRun first;
+
+    @TempDir Path folder;
+
+    @BeforeAll
+    static void generate() {
+        first = init(generated, "--nodes", "1-MQ.example, 192.0.2.7,[2001:DB8:0::7]");
+        assertDone(first);
+    }
+
+    @Test
+    void eachNodeGetsItsSettingsAndACertificateForItsNameOnly() throws IOException {
+        var trusted = Pem.certificates(generated.resolve("admin/ca.pem"));
+        for (String node : NODES) {
+            Path own = generated.resolve(NodeFolder.of(node));
+            CertifiedKey key =
+                    CertifiedKey.read(
+                            new KeyFiles(
+                                    own.resolve(NodeFiles.CERTIFICATE),
+                                    own.resolve(NodeFiles.KEY)));
+
+            key.requireAccepted(node, trusted);
+            assertThrows(TlsException.class, () -> key.requireAccepted("other.example", trusted));
+            assertEquals(-1, key.certificate().getBasicConstraints());
+            assertEquals(
+                    List.of(
+                            "nodeName=" + node,
+                            "nodes=" + String.join(",", NODES),
+                            "replicaSets=3"),
+                    Files.readAllLines(own.resolve(NodeFiles.SETTINGS)).stream()
+                            .filter(it -> it.matches("\\w.*"))
+                            .toList());
+        }
+        assertEquals(NODES, Context.read(generated.resolve("admin")).nodes());
+    }
+
+    @Test
+    void secretsAreForTheOwnerAndOnlyTheAdministratorCanSign() throws IOException {
+        String password = Credentials.read(generated.resolve("admin/context.conf")).secretKey();
+        Path caKey = generated.resolve("admin/ca.key");
+
+        assertFalse(first.out().contains(password));
+        for (var file : contents(generated).entrySet()) {
+            Path path = file.getKey();
+            if (file.getValue().contains(password) || path.toString().endsWith(".key")) {
+                assertEquals(
+                        "rw-------",
+                        PosixFilePermissions.toString(Files.getPosixFilePermissions(path)),
+                        path::toString);
+            }
+            assertEquals(path.equals(caKey), file.getValue().contains(Files.readString(caKey)));
+        }
+    }
+
+    @Test
+    void aSecondRunChangesNothing() throws IOException {
+        Map<Path, String> before = contents(generated);
+
+        CommandLineRun again = init(generated, "--nodes", "a,b,c");
+
+        assertTrue(again.err().contains("never overwritten"), again.err());
+        assertEquals(before, contents(generated));
+    }
+
+    @Test
+    void aFailureHalfWayLeavesNothing() throws IOException {
+        NewFiles files = new NewFiles();
+        files.addSecret(Path.of("mq1/key"), "secret");
+        files.addSecret(Path.of("mq2/key"), "secret");
+        Files.createDirectory(folder.resolve("mq2"));
+
+        assertThrows(CommandFailed.class, () -> files.writeInto(folder));
+
+        assertEquals(List.of("mq2"), List.of(folder.toFile().list()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                ",",
+                "a,b",
+                "a,b,A",
+                "::1,0::1,c",
+                "../a",
+                "a:9876",
+                "a_b",
+                "10.0.0.256",
+                "fe80::1%eth0",
+                "0.0.0.0",
+                "Admin"
+            })
+    void refusesNodesThatCannotWork(String nodes) {
+        CommandLineRun run = init(folder.resolve("cluster"), "--nodes", nodes);
+
+        assertEquals(2, run.exitCode(), run.err());
+        assertFalse(Files.exists(folder.resolve("cluster")));
+    }
+
+    @Test
+    void takesBroughtCertificatesButNoKeyThatLiesAmongThem() throws IOException {
+        TestAuthority ca = new TestAuthority(folder, "ca");
+        ca.intermediate("team").issue("node", "*.mq.example");
+        ca.issue("c", "c");
+        String stray = Files.readString(generated.resolve("admin/ca.key"));
+        Files.writeString(ca.certificate(), stray, StandardOpenOption.APPEND);
+        Path dir = folder.resolve("cluster");
+
+        assertDone(
+                init(
+                        dir,
+                        "--nodes",
+                        "a.mq.example,b.mq.example,c",
+                        "--replicaSets",
+                        "1",
+                        "--certificates",
+                        folder.toString()));
+
+        assertEquals(2, Pem.certificates(dir.resolve("b.mq.example/tls/node.pem")).size());
+        assertTrue(Files.readAllLines(dir.resolve("c/node.conf")).contains("replicaSets=1"));
+        assertFalse(contents(dir).values().stream().anyMatch(it -> it.contains(stray)));
+    }
+
+    @Test
+    void checksTheLastBroughtCertificateBeforeItWritesAnything() throws IOException {
+        TestAuthority ca = new TestAuthority(folder, "ca");
+        ca.issue("a");
+        ca.issue("b");
+        assertBroughtIsRefused("needs c.pem and c.key");
+        ca.issue("c", "d");
+        assertBroughtIsRefused("is not for 'c'");
+        ca.issue("c", Instant.now().minusSeconds(60));
+        assertBroughtIsRefused("expired at");
+        new TestAuthority(folder, "other").issue("c");
+        assertBroughtIsRefused("is not trusted");
+        Files.writeString(ca.issue("c").key(), Files.readString(folder.resolve("a.key")));
+        assertBroughtIsRefused("is not the key");
+    }
+
+    private void assertBroughtIsRefused(String reason) {
+        CommandLineRun run =
+                init(
+                        folder.resolve("cluster"),
+                        "--nodes",
+                        "a,b,c",
+                        "--certificates",
+                        folder.toString());
+        assertEquals(1, run.exitCode());
+        assertTrue(run.err().contains(reason), run.err());
+        assertFalse(Files.exists(folder.resolve("cluster")));
+    }
+
+    private static CommandLineRun init(Path dir, String... options) {
+        return CommandLineRun.in(
+                Map.of(Context.VARIABLE, dir.resolve("admin").toString()),
+                Stream.concat(Stream.of("initCluster", "--dir", dir.toString()), Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    private static Map<Path, String> contents(Path dir) throws IOException {
+        Map<Path, String> contents = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(dir)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                contents.put(file, Files.readString(file));
+            }
+        }
+        return contents;
+    }
+}
