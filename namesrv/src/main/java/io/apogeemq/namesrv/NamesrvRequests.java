@@ -23,6 +23,7 @@ import static io.apogeemq.remoting.code.RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_N
 import static io.apogeemq.remoting.code.RequestCode.GET_TOPICS_BY_CLUSTER;
 import static io.apogeemq.remoting.code.RequestCode.GET_UNIT_TOPIC_LIST;
 import static io.apogeemq.remoting.code.RequestCode.GET_VITALS;
+import static io.apogeemq.remoting.code.RequestCode.INSTALL_CERTIFICATE;
 import static io.apogeemq.remoting.code.RequestCode.PUT_KV_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.QUERY_DATA_VERSION;
 import static io.apogeemq.remoting.code.RequestCode.REGISTER_BROKER;
@@ -59,6 +60,7 @@ record NamesrvRequests(
         LivenessProcessor liveness,
         RouteAdminProcessor routeAdmin,
         KvProcessor kv,
+        CertificateProcessor certificate,
         ConfigProcessor config) {
 
     ProcessorTable table(
@@ -108,6 +110,7 @@ record NamesrvRequests(
                 .on(GET_KV_CONFIG, kv::get, ANYBODY)
                 .on(DELETE_KV_CONFIG, kv::delete, SUPER_USER, admin)
                 .on(GET_KVLIST_BY_NAMESPACE, kv::list, ANYBODY)
+                .on(INSTALL_CERTIFICATE, certificate::install, SUPER_USER, admin)
                 .on(GET_NAMESRV_CONFIG, config::get, Permission.ANY_USER)
                 .on(UPDATE_NAMESRV_CONFIG, config::update, SUPER_USER, admin)
                 .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE, admin)

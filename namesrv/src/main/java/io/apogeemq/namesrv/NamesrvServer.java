@@ -149,6 +149,7 @@ public final class NamesrvServer implements AutoCloseable {
                         new LivenessProcessor(liveness),
                         new RouteAdminProcessor(routes),
                         new KvProcessor(kv),
+                        new CertificateProcessor(loops.tls().ownCertificate()),
                         settings);
         server =
                 part(

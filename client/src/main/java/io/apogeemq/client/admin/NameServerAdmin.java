@@ -2,6 +2,7 @@ package io.apogeemq.client.admin;
 
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.protocol.admin.NewCertificate;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.protocol.namesrv.AddWritePermOfBrokerResponseHeader;
 import io.apogeemq.remoting.protocol.namesrv.KvKeyHeader;
@@ -48,6 +49,15 @@ public final class NameServerAdmin {
                         RequestCode.UPDATE_NAMESRV_CONFIG,
                         PropertiesText.write(changes))
                 .remark();
+    }
+
+    /** Gives the NameServer's process a new certificate. It has a key, so connect with verified TLS. */
+    public void installCertificate(String address, NewCertificate certificate) {
+        calls.ask(
+                "the new certificate of '" + certificate.host() + "'",
+                address,
+                RequestCode.INSTALL_CERTIFICATE,
+                certificate.toJson());
     }
 
     /** Sets an entry of the key-value store. */

@@ -127,6 +127,11 @@ public final class Context {
         return value("clusterName");
     }
 
+    /** The file with the authorities that the tools trust. */
+    public Optional<Path> trustFile() {
+        return value("tlsClientTrustCertPath").map(folder()::resolve);
+    }
+
     /** The value for a required option that a command line leaves out. */
     Optional<String> defaultOf(String longName) {
         return switch (longName) {

@@ -674,6 +674,9 @@ public final class RequestCode {
     /** Ours: a broker without a role tells a name server what it waits for. */
     public static final int REPORT_WAITING = 30_125;
 
+    /** Admin tool to name server: a new certificate for its process. */
+    public static final int INSTALL_CERTIFICATE = 30_135;
+
     /** Admin tool to broker: messages by key, also those that wait, and in all topics. */
     public static final int FIND_MESSAGES = 30_140;
 

@@ -109,7 +109,7 @@ public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
     }
 
     /** Replaces a pair of files. Between the steps one has both certificates, so a crash leaves a pair that works. */
-    public void replace(KeyFiles files) throws IOException {
+    void replace(KeyFiles files) throws IOException {
         String previous = Pem.of(Pem.certificates(files.certificate()));
         Pem.replace(files.certificate(), Pem.of(chain) + previous);
         Pem.replace(files.key(), Pem.of(key));

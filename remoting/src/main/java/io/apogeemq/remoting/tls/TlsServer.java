@@ -45,6 +45,7 @@ public final class TlsServer implements AutoCloseable {
     }
 
     private final ServerTls settings;
+    private final OwnCertificate ownCertificate;
     private final Duration handshakeTimeout;
     private final OpenHandshakes handshakes;
     private final BoundedExecutor thread;
@@ -58,9 +59,14 @@ public final class TlsServer implements AutoCloseable {
 
     TlsServer(TlsSettings settings, Duration handshakeTimeout, int maxHandshakes) {
         this.settings = settings.server();
+        this.ownCertificate = new OwnCertificate(settings);
         this.handshakeTimeout = handshakeTimeout;
         this.handshakes = new OpenHandshakes(maxHandshakes);
         this.thread = new BoundedExecutor("tls", 1, 4 * MAX_HANDSHAKES);
+    }
+
+    public OwnCertificate ownCertificate() {
+        return ownCertificate;
     }
 
     public TlsMode mode() {

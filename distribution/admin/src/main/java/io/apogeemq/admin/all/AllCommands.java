@@ -68,6 +68,7 @@ import io.apogeemq.admin.metadata.UpdateLists;
 import io.apogeemq.admin.migrate.Migrate;
 import io.apogeemq.admin.migrate.MigrateCheck;
 import io.apogeemq.admin.setup.InitCluster;
+import io.apogeemq.admin.setup.RenewCertificates;
 import io.apogeemq.admin.standby.StandbyForget;
 import io.apogeemq.admin.standby.StandbyPromote;
 import io.apogeemq.admin.standby.StandbyRejoin;
@@ -119,6 +120,7 @@ public final class AllCommands implements CommandList {
                 SkipMessage.command(),
                 CloneGroupOffset.command(),
                 InitCluster.command(),
+                RenewCertificates.command(),
                 ClusterList.command(),
                 DoctorCommand.command(),
                 BrokerStatus.command(),

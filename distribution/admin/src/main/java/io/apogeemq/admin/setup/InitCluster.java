@@ -29,7 +29,8 @@ public final class InitCluster {
               NameServers       %5$s
               gRPC endpoints    %6$s
               our client        -Dtls.enable=true -Dtls.client.trustCertPath=ca.pem
-              Apache's clients  -Dtls.enable=true -Dtls.client.trustCertPath=ca.pem -Dtls.client.authServer=true -Dtls.test.mode.enable=false
+              Apache's clients  -Dtls.enable=true -Dtls.client.trustCertPath=ca.pem -Dtls.client.authServer=true
+                                -Dtls.test.mode.enable=false -Dio.netty.handler.ssl.defaultEndpointVerificationAlgorithm=NONE
               gRPC SDK          TLS on, which is the default in Java
             """;
 
@@ -63,7 +64,7 @@ public final class InitCluster {
             NodeFolder.addSettings(files, plan, node);
             NodeFolder.addSecrets(files, NodeFolder.of(node), secrets);
             NodeFolder.addCertificates(
-                    files, NodeFolder.of(node), authority, authority.issue(node));
+                    files, NodeFolder.of(node), authority.trusted(), authority.issue(node));
         }
         AdminFolder.add(files, plan, secrets, authority);
         files.writeInto(dir);

@@ -5,6 +5,8 @@ import io.apogeemq.node.NodeFiles;
 import io.apogeemq.remoting.tls.CertifiedKey;
 import io.apogeemq.remoting.tls.Pem;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
 
 /** What a new node gets in its folder. Threads: pure functions. */
 final class NodeFolder {
@@ -94,8 +96,8 @@ final class NodeFolder {
     }
 
     static void addCertificates(
-            NewFiles files, Path folder, Authority authority, CertifiedKey own) {
-        files.add(folder.resolve(NodeFiles.CA), Pem.of(authority.trusted()));
+            NewFiles files, Path folder, List<X509Certificate> trusted, CertifiedKey own) {
+        files.add(folder.resolve(NodeFiles.CA), Pem.of(trusted));
         files.add(folder.resolve(NodeFiles.CERTIFICATE), Pem.of(own.chain()));
         files.addSecret(folder.resolve(NodeFiles.KEY), Pem.of(own.key()));
     }

@@ -1,0 +1,92 @@
+package io.apogeemq.admin;
+
+import static io.apogeemq.admin.CommandLineRun.assertDone;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ContextTest {
+    @TempDir Path folder;
+
+    @Test
+    void givesAddressUserAndClusterWhereverItIsNamed() throws IOException {
+        try (GuardedBroker broker = new GuardedBroker(folder)) {
+            String context =
+                    write(
+                            "namesrvAddr=" + broker.nameServer(),
+                            "clusterName=DefaultCluster",
+                            "accessKey=" + GuardedBroker.ROOT,
+                            "secretKey=" + GuardedBroker.ROOT_SECRET);
+            Map<String, String> stale =
+                    Map.of(
+                            Context.VARIABLE,
+                            "missing",
+                            "NAMESRV_ADDR",
+                            "no address",
+                            "ROCKETMQ_ACCESS_KEY",
+                            "other",
+                            "ROCKETMQ_SECRET_KEY",
+                            "wrong");
+
+            assertDone(CommandLineRun.in(stale, "--context", context, "listUser"));
+            assertDone(CommandLineRun.in(stale, "--context=" + context, "listUser"));
+            assertDone(
+                    CommandLineRun.in(
+                            stale, "listUser", "--context", context, "-b", broker.address()));
+            assertDone(CommandLineRun.in(Map.of(Context.VARIABLE, context), "listUser"));
+            assertEquals(
+                    1,
+                    CommandLineRun.of("listUser", "--context", context, "-c", "Other").exitCode());
+        }
+    }
+
+    @Test
+    void itsControllersDoNotGoWithOtherNameServers() throws IOException {
+        String context = write("namesrvAddr=a.invalid:9876", "controllerAddr=a.invalid:9878");
+
+        CommandLineRun run =
+                CommandLineRun.of("--context", context, "getSyncStateSet", "-n", "b.invalid:9876");
+
+        assertEquals("getSyncStateSet: missing -a", run.errLines().get(0));
+    }
+
+    @Test
+    void aMistakeNamesItsLineButQuotesNothing() throws IOException {
+        for (String line : List.of("hush", "tlsClientTrustCertPth=hush", "namesrvAddr=hush:1")) {
+            CommandLineRun run =
+                    CommandLineRun.of(
+                            "doctor", "--context", write("namesrvAddr=a.invalid:9876", line));
+
+            assertEquals(2, run.exitCode());
+            assertTrue(run.err().contains("line 2"), run.err());
+            assertFalse(run.err().contains("hush"), run.err());
+        }
+    }
+
+    @Test
+    void anEmptyOrRepeatedOptionChoosesNoCluster() throws IOException {
+        String context = write("namesrvAddr=a.invalid:9876");
+
+        assertEquals(2, CommandLineRun.of("--context").exitCode());
+        assertEquals(
+                2,
+                CommandLineRun.in(Map.of(Context.VARIABLE, context), "--context", "", "doctor")
+                        .exitCode());
+        assertEquals(
+                2,
+                CommandLineRun.of("--context", context, "doctor", "--context", "other").exitCode());
+    }
+
+    private String write(String... lines) throws IOException {
+        Files.write(folder.resolve(Context.FILE_NAME), List.of(lines));
+        return folder.toString();
+    }
+}

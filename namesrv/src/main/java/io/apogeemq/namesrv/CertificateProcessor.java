@@ -1,0 +1,37 @@
+package io.apogeemq.namesrv;
+
+import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.admin.NewCertificate;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.tls.OwnCertificate;
+import io.apogeemq.remoting.tls.TlsException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles INSTALL_CERTIFICATE (30135). Every node has a name server, and its servers share one certificate.
+ *
+ * <p>Threads: any that may block on the disk.
+ */
+record CertificateProcessor(OwnCertificate own) {
+    private static final Logger log = LoggerFactory.getLogger(CertificateProcessor.class);
+
+    void install(RemotingCommand request, Reply reply) {
+        if (request.body().readableBytes() > NewCertificate.MAX_BYTES) {
+            throw RequestRefused.invalid(
+                    "certificates have at most " + NewCertificate.MAX_BYTES + " bytes");
+        }
+        NewCertificate next = WireJson.object(request.bodyBytes()).as(NewCertificate.class);
+        try {
+            own.replace(next.host(), next.certifiedKey(), next.authorities(), next.checkOnly());
+        } catch (TlsException e) {
+            throw RequestRefused.invalid(e.getMessage());
+        }
+        if (!next.checkOnly()) {
+            log.info("took a new certificate peer={}", reply.connection().remoteAddress());
+        }
+        reply.succeed();
+    }
+}
