@@ -87,6 +87,7 @@ public final class StandaloneMain implements ServerProgram {
         if (!line.hasOption("noGrpc")) {
             ProxyFile.check(start, values, false);
         }
+        OwnNames.IN_DNS.await(values);
         StandaloneServer server =
                 start.parts()
                         .add(

@@ -297,6 +297,11 @@ public final class NamesrvConfig {
         return new NamesrvConfig(SCHEMA.resolver().words(words).resolve(), home, Optional.empty());
     }
 
+    /** From values of {@link #SCHEMA}. Tools save their changes in the file, which need not exist. */
+    public static NamesrvConfig of(ConfigValues values, Path home, Path file) {
+        return new NamesrvConfig(values, home, Optional.of(file));
+    }
+
     /**
      * Resolves the settings of a process. Precedence, highest first: {@code key=value} arguments,
      * environment, the file given with -c. Without -c: changes made by tools, then {@code

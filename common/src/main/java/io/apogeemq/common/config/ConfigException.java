@@ -19,7 +19,7 @@ public final class ConfigException extends MqException {
     }
 
     /** The config file could not be read. */
-    ConfigException(String message) {
+    public ConfigException(String message) {
         super(ErrorCategory.CALLER, message);
         this.problems = List.of();
     }

@@ -44,6 +44,17 @@ public final class ConfigSchema {
         return new Builder();
     }
 
+    /** A builder that begins with all keys and rules of this schema. */
+    public Builder toBuilder() {
+        Builder more = new Builder();
+        sections.forEach(it -> more.section(it.title).add(it.keys.toArray(ConfigKey[]::new)));
+        more.byOldName.putAll(byOldName);
+        more.byArgumentName.putAll(byArgumentName);
+        more.critical.addAll(critical);
+        more.replaced.addAll(replaced);
+        return more;
+    }
+
     /** Finds a key by its current or former name. */
     public Optional<ConfigKey> key(String name) {
         return Optional.ofNullable(byName.getOrDefault(name, byOldName.get(name)));

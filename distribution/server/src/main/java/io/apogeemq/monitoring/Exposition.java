@@ -42,10 +42,12 @@ final class Exposition {
     private final PrometheusRegistry jvm = new PrometheusRegistry();
     private final BooleanSupplier isReady;
     private final MetricSource servers;
+    private final MetricSource brokers;
 
-    Exposition(BooleanSupplier isReady, MetricSource servers) {
+    Exposition(BooleanSupplier isReady, MetricSource servers, MetricSource brokers) {
         this.isReady = isReady;
         this.servers = servers;
+        this.brokers = brokers;
         // Not all of JvmMetrics: it would listen to every collection, also between scrapes.
         ProcessMetrics.builder().register(jvm);
         JvmRuntimeInfoMetric.builder().register(jvm);
@@ -68,9 +70,23 @@ final class Exposition {
                             throw new UncheckedIOException(e);
                         }
                     });
+            writeJoined(out);
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
+    }
+
+    private void writeJoined(OutputStream out) throws IOException {
+        var joined = new JoinedFamilies();
+        brokers.collect(
+                family -> {
+                    try (OutputStream part = joined.add(family.getMetadata().getName())) {
+                        write(MetricSnapshots.of(family), part);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+        joined.writeTo(out);
     }
 
     /** All our names are plain ASCII, and the other schemes copy every sample. */

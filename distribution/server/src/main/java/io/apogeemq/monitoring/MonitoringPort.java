@@ -32,6 +32,7 @@ public final class MonitoringPort implements AutoCloseable {
     private final Routes routes;
     private final HttpServer http;
     private volatile Servers servers;
+    private volatile MetricSource brokers = out -> {};
     private Optional<String> url = Optional.empty();
 
     private record Servers(Supplier<Health> health, MetricSource metrics) {}
@@ -59,7 +60,8 @@ public final class MonitoringPort implements AutoCloseable {
                             new BudgetMetrics(loops.budget()).collect(out);
                             new VitalsMetrics(loops.watch()).collect(out);
                             servers.metrics().collect(out);
-                        });
+                        },
+                        out -> brokers.collect(out));
         this.routes =
                 new Routes()
                         .get("/metrics", request -> scrapes.response())
@@ -125,6 +127,11 @@ public final class MonitoringPort implements AutoCloseable {
                     before.metrics().collect(out);
                     more.collect(out);
                 });
+    }
+
+    /** Also reports the metrics of several brokers, which pass on families of the same names. */
+    public void join(MetricSource ofBrokers) {
+        brokers = ofBrokers;
     }
 
     /** Scheme, host and port, if it is open. */

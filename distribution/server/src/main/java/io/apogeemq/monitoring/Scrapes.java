@@ -23,14 +23,16 @@ final class Scrapes {
 
     private final BooleanSupplier isReady;
     private final MetricSource servers;
+    private final MetricSource brokers;
     private final Lock turn = new ReentrantLock(true);
 
     /** Created by the first scrape: loading the Prometheus client would slow down every start. */
     private Exposition exposition; // guarded by turn
 
-    Scrapes(BooleanSupplier isReady, MetricSource servers) {
+    Scrapes(BooleanSupplier isReady, MetricSource servers, MetricSource brokers) {
         this.isReady = isReady;
         this.servers = servers;
+        this.brokers = brokers;
     }
 
     Response response() {
@@ -48,7 +50,7 @@ final class Scrapes {
         }
         try {
             if (exposition == null) {
-                exposition = new Exposition(isReady, servers);
+                exposition = new Exposition(isReady, servers, brokers);
             }
             exposition.writeTo(out);
         } finally {

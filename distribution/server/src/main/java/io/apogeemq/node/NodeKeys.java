@@ -1,6 +1,10 @@
 package io.apogeemq.node;
 
+import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.config.ConfigValues;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** The settings that only a node has. */
@@ -28,7 +32,54 @@ public final class NodeKeys {
                     .means("The parent of data/ and logs/.")
                     .build();
 
+    public static final ConfigKey CONSOLE_PORT =
+            ConfigKey.integer("consolePort")
+                    .range(-1, 65_535)
+                    .defaultsTo(ClusterPlan.CONSOLE_PORT)
+                    .means("Port of the web console; -1: no console.")
+                    .build();
+
+    public static final ConfigKey CONSOLE_HOSTS =
+            ConfigKey.string("consoleHosts")
+                    .means("Host names under which browsers reach the console, besides nodeName.")
+                    .build();
+
     private NodeKeys() {}
+
+    public static ConfigKey[] all() {
+        return new ConfigKey[] {
+            NODE_NAME, NODES, REPLICA_SETS, STATE_DIR, CONSOLE_PORT, CONSOLE_HOSTS
+        };
+    }
+
+    /** The parent of a node's data and logs. */
+    public static Path stateDir(Path folder, ConfigValues values) {
+        return values.path(STATE_DIR).map(folder::resolve).orElse(folder).normalize();
+    }
+
+    /** @throws ConfigException if the settings describe no cluster, or one without this node */
+    public static ClusterPlan plan(ConfigValues values) {
+        List<String> nodes = ClusterPlan.split(values.text(NODES));
+        if (nodes.isEmpty()) {
+            throw wrong(
+                    values,
+                    NODES,
+                    "list all nodes in " + NodeFiles.SETTINGS + ", as nodes=mq1,mq2,mq3");
+        }
+        if (!nodes.contains(values.text(NODE_NAME))) {
+            throw wrong(values, NODE_NAME, "expected one of the nodes " + nodes);
+        }
+        try {
+            return new ClusterPlan(
+                    nodes, values.isSet(REPLICA_SETS) ? values.intOf(REPLICA_SETS) : nodes.size());
+        } catch (IllegalArgumentException e) {
+            throw wrong(values, REPLICA_SETS, e.getMessage());
+        }
+    }
+
+    static ConfigException wrong(ConfigValues values, ConfigKey key, String advice) {
+        return new ConfigException(List.of(values.problem(key, advice)));
+    }
 
     private static Optional<String> expectedOfNodes(String text) {
         return ClusterPlan.expectedOf(ClusterPlan.split(text));

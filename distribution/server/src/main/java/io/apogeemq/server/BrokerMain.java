@@ -122,6 +122,7 @@ public final class BrokerMain implements ServerProgram {
         TlsStart.rehearse(loops, () -> checked(start, proxy.brokerSettings(start)));
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, STARTING));
         monitoring.open(values, MetricsKeys.PORT);
+        OwnNames.IN_DNS.await(values);
         BrokerServer server = start.parts().add(new BrokerServer(config, loops));
         server.start();
         monitoring.watch(server::health, server.metrics()::collect);

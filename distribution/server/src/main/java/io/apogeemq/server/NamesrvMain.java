@@ -78,6 +78,7 @@ public final class NamesrvMain implements ServerProgram {
         TlsStart.rehearse(loops, () -> reading.get().values());
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, "starting"));
         monitoring.open(config.values(), NamesrvConfig.METRICS_PORT);
+        OwnNames.IN_DNS.await(config.values());
         NamesrvServer server = start.parts().add(new NamesrvServer(config, loops));
         server.start();
         monitoring.watch(server::health, server::collectMetrics);

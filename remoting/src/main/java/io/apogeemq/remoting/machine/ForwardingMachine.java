@@ -52,6 +52,11 @@ public abstract class ForwardingMachine implements Machine {
     }
 
     @Override
+    public long heapBytes() {
+        return inner.heapBytes();
+    }
+
+    @Override
     public ProcessWatch watch() {
         return inner.watch();
     }

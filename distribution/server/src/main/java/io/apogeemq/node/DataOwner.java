@@ -1,0 +1,118 @@
+package io.apogeemq.node;
+
+import io.apogeemq.common.config.ConfigException;
+import io.apogeemq.common.config.ConfigFile;
+import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.config.ConfigSchema;
+import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.store.file.StoreFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Notes beside a node's data whose it is, and refuses settings that would misuse or strand it. A node
+ * is known by its position, since a replaced or moved machine may have another name.
+ */
+public final class DataOwner {
+    private static final String FILE = "owner";
+    private static final ConfigSchema SCHEMA =
+            ConfigSchema.builder().add(NodeKeys.all()).add(ConfigSchema.STRICT).build();
+
+    private final NodeSettings node;
+    private final Path file;
+
+    public DataOwner(NodeSettings node) {
+        this.node = node;
+        this.file = node.dataDir().resolve(FILE);
+    }
+
+    /** @throws ConfigException if the data does not fit the settings */
+    public void check() {
+        Path usual = node.folder().resolve(NodeFiles.DATA);
+        if (Files.exists(file)) {
+            ConfigValues noted = SCHEMA.resolver().file(ConfigFile.read(file)).resolve();
+            ClusterPlan before = NodeKeys.plan(noted);
+            requireSamePositions(before, noted.text(NodeKeys.NODE_NAME));
+            requireSameSets(before);
+        } else if (Files.exists(usual.resolve(FILE))) {
+            throw wrong(
+                    NodeKeys.STATE_DIR,
+                    "the node's data is in '" + usual + "', so move that folder there first");
+        }
+    }
+
+    private void requireSamePositions(ClusterPlan before, String owner) {
+        List<String> nodes = node.plan().nodes();
+        for (String name : before.nodes()) {
+            if (nodes.contains(name) && nodes.indexOf(name) != before.nodes().indexOf(name)) {
+                throw wrong(
+                        NodeKeys.NODES,
+                        "ids follow from the order, so keep that of "
+                                + String.join(",", before.nodes()));
+            }
+        }
+        if (nodes.indexOf(node.name()) != before.nodes().indexOf(owner)) {
+            throw wrong(
+                    NodeKeys.NODE_NAME,
+                    "'%s' has the data of node '%s', so start that node with it, or set stateDir"
+                            .formatted(node.dataDir(), owner));
+        }
+    }
+
+    private void requireSameSets(ClusterPlan before) {
+        ClusterPlan now = node.plan();
+        for (int i = 0; i < before.replicaSets(); i++) {
+            Path store = node.dataDir().resolve(before.sets().get(i).brokerName());
+            if (!Files.exists(store)) {
+                continue;
+            }
+            if (i >= now.replicaSets()) {
+                throw wrong(
+                        node.given().isSet(NodeKeys.REPLICA_SETS)
+                                ? NodeKeys.REPLICA_SETS
+                                : NodeKeys.NODES,
+                        "nobody would serve the messages in '"
+                                + store
+                                + "', so undo the change, or move that folder away after 'mqadmin brokerDrain'");
+            }
+            if (!positions(before, i).equals(positions(now, i))) {
+                throw wrong(
+                        NodeKeys.NODES,
+                        "the copies of '%s' would be on other nodes, so go back to %s"
+                                .formatted(store, String.join(",", before.nodes())));
+            }
+        }
+    }
+
+    private static List<Integer> positions(ClusterPlan plan, int set) {
+        return plan.sets().get(set).nodes().stream().map(plan.nodes()::indexOf).toList();
+    }
+
+    private ConfigException wrong(ConfigKey key, String advice) {
+        return NodeKeys.wrong(node.given(), key, advice);
+    }
+
+    /** Writes only after a change, so that a node starts on a full disk. */
+    public void note() {
+        ConfigFile note =
+                ConfigFile.parse(
+                                FILE,
+                                "# Written by mqnode: the settings with which this data was last used.")
+                        .with(NodeKeys.NODE_NAME.name(), node.name())
+                        .with(NodeKeys.NODES.name(), String.join(",", node.plan().nodes()))
+                        .with(
+                                NodeKeys.REPLICA_SETS.name(),
+                                Integer.toString(node.plan().replicaSets()));
+        try {
+            if (!Files.exists(file) || !ConfigFile.read(file).text().equals(note.text())) {
+                StoreFiles.onDisk().createDirectories(node.dataDir());
+                note.write(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("'" + file + "' can't be written: " + e.getMessage(), e);
+        }
+    }
+}

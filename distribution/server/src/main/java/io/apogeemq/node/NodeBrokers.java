@@ -1,0 +1,113 @@
+package io.apogeemq.node;
+
+import io.apogeemq.broker.BrokerConfig;
+import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.server.Health;
+import io.apogeemq.store.file.StoreFiles;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The brokers of a node. They start and stop side by side. One whose store can't be opened stays down
+ * and is reported, while the others serve.
+ *
+ * <p>Threads: one starts and closes; any asks for health and metrics.
+ */
+public final class NodeBrokers implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NodeBrokers.class);
+
+    private final Machine machine;
+    private final Map<String, BrokerConfig> configs = new TreeMap<>();
+    private final Map<String, BrokerServer> running = new ConcurrentSkipListMap<>();
+    private final Map<String, String> failures = new ConcurrentSkipListMap<>();
+    private CompletableFuture<Void> started = CompletableFuture.completedFuture(null);
+
+    public NodeBrokers(List<BrokerConfig> brokers, Machine machine) {
+        this.machine = machine;
+        brokers.forEach(config -> configs.put(config.identity().brokerName(), config));
+    }
+
+    /** Returns at once, since a recovery may take minutes. */
+    public void start() {
+        started = sideBySide(configs.keySet(), "start", name -> start(name, StoreFiles.onDisk()));
+    }
+
+    private void start(String name, StoreFiles files) {
+        try {
+            var broker =
+                    new BrokerServer(
+                            configs.get(name),
+                            new MachineShare(machine, name, configs.size()),
+                            files);
+            running.put(name, broker);
+            broker.start();
+        } catch (RuntimeException e) {
+            String failure = name + " is down until the node is restarted: " + e.getMessage();
+            log.error("{}", failure, e);
+            failures.put(name, failure);
+            machine.watch().tasks().watch(name, () -> failure);
+            Optional.ofNullable(running.remove(name)).ifPresent(BrokerServer::close);
+        }
+    }
+
+    /** Returns a sentence for each broker that could not start. */
+    public List<String> awaitStart() {
+        started.join();
+        return List.copyOf(failures.values());
+    }
+
+    /** They are alive as long as one is: a supervisor must not end healthy brokers for a failed one. */
+    public Optional<Health> health() {
+        List<Health> all = configs.keySet().stream().map(this::healthOf).toList();
+        boolean isAnyAlive = all.stream().anyMatch(Health::isAlive);
+        return all.stream()
+                .reduce(Health::and)
+                .map(worst -> new Health(isAnyAlive, worst.isReady(), worst.reason()));
+    }
+
+    private Health healthOf(String name) {
+        if (failures.containsKey(name)) {
+            return Health.failed(failures.get(name));
+        }
+        BrokerServer broker = running.get(name);
+        Health own =
+                broker == null
+                        ? Health.notReady("opening and recovering the store")
+                        : broker.health();
+        return new Health(own.isAlive(), own.isReady(), name + ": " + own.reason());
+    }
+
+    /** Passes on each family once for each broker. */
+    public void collectMetrics(Consumer<MetricSnapshot> out) {
+        running.values().forEach(broker -> broker.metrics().collect(out));
+    }
+
+    @Override
+    public void close() {
+        started.join();
+        sideBySide(running.keySet(), "stop", name -> running.get(name).close()).join();
+    }
+
+    private static CompletableFuture<Void> sideBySide(
+            Set<String> names, String step, Consumer<String> work) {
+        List<CompletableFuture<Void>> all = new ArrayList<>();
+        for (String name : names) {
+            all.add(
+                    CompletableFuture.runAsync(
+                            () -> work.accept(name),
+                            task -> new Thread(task, name + '/' + step).start()));
+        }
+        return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new));
+    }
+}

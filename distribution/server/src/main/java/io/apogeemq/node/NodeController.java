@@ -1,0 +1,114 @@
+package io.apogeemq.node;
+
+import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.common.concurrent.LoopThread;
+import io.apogeemq.namesrv.NamesrvConfig;
+import io.apogeemq.namesrv.NamesrvServer;
+import io.apogeemq.namesrv.controller.ControllerServer;
+import io.apogeemq.namesrv.metrics.ControllerMetrics;
+import io.apogeemq.remoting.server.Health;
+import io.apogeemq.remoting.transport.EventLoops;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The controller of a node. After a failure, such as a full disk, it is reported and started again, as
+ * a supervisor would do with a process. The node's other servers go on.
+ *
+ * <p>Threads: one starts and closes; {@code controller-restart} runs in between.
+ */
+public final class NodeController implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NodeController.class);
+    private static final Duration RETRY = Duration.ofSeconds(10);
+
+    private final Supplier<NamesrvConfig> config;
+    private final Map<String, String> labels;
+    private final EventLoops loops;
+    private final Loop restarts;
+    private volatile ControllerServer server;
+    private volatile String failure = "";
+    private volatile long retryNanos;
+
+    /** @param config read at each start, since tools may have changed it */
+    public NodeController(Supplier<NamesrvConfig> config, EventLoops loops) {
+        NamesrvConfig first = config.get();
+        this.config = config;
+        this.labels = first.metricsLabels();
+        this.loops = loops;
+        this.server = NamesrvServer.controllerAlone(first, loops);
+        this.restarts = new LoopThread("controller-restart", this::turn, this::failed);
+    }
+
+    /** Returns why the first attempt has failed, if it has. */
+    public Optional<String> start() {
+        loops.watch().tasks().watch("controller", () -> failure);
+        attempt(() -> server);
+        restarts.start();
+        return Optional.of(failure).filter(it -> !it.isEmpty());
+    }
+
+    private long turn() {
+        if (failure.isEmpty()) {
+            return Loop.UNTIL_WOKEN;
+        }
+        long wait = retryNanos - System.nanoTime();
+        if (wait > 0) {
+            return wait;
+        }
+        server.close();
+        attempt(() -> NamesrvServer.controllerAlone(config.get(), loops));
+        return 0;
+    }
+
+    private void attempt(Supplier<ControllerServer> next) {
+        try {
+            server = next.get();
+            server.start();
+            failure = "";
+            server.ended()
+                    .exceptionally(
+                            wrapped -> {
+                                failed(wrapped.getCause());
+                                return null;
+                            });
+        } catch (RuntimeException e) {
+            failed(e);
+        }
+    }
+
+    private void failed(Throwable cause) {
+        String sentence = "the controller is down and is tried again: " + cause.getMessage();
+        if (!sentence.equals(failure)) {
+            log.error("{}", sentence, cause);
+        }
+        retryNanos = System.nanoTime() + RETRY.toNanos();
+        failure = sentence;
+        restarts.wake();
+    }
+
+    /** Always alive, so that no supervisor ends the brokers because of it. */
+    public Health health() {
+        String problem = failure;
+        if (!problem.isEmpty()) {
+            return Health.notReady(problem);
+        }
+        Health own = server.health();
+        return new Health(true, own.isReady(), own.reason());
+    }
+
+    public void collectMetrics(Consumer<MetricSnapshot> out) {
+        ControllerMetrics.collect(server, labels, out);
+    }
+
+    @Override
+    public void close() {
+        restarts.close();
+        server.close();
+    }
+}

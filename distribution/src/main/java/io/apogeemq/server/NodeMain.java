@@ -1,0 +1,248 @@
+package io.apogeemq.server;
+
+import io.apogeemq.broker.BrokerConfig;
+import io.apogeemq.broker.access.UserSources;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.GrpcKeys;
+import io.apogeemq.broker.config.MetricsKeys;
+import io.apogeemq.broker.config.PeerSettings;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.config.ConfigException;
+import io.apogeemq.common.config.ConfigFile;
+import io.apogeemq.common.config.ConfigSchema;
+import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.console.Console;
+import io.apogeemq.console.ConsoleConfig;
+import io.apogeemq.monitoring.MetricSource;
+import io.apogeemq.monitoring.MonitoringPort;
+import io.apogeemq.namesrv.NamesrvServer;
+import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.node.DataOwner;
+import io.apogeemq.node.NodeBrokers;
+import io.apogeemq.node.NodeController;
+import io.apogeemq.node.NodeFiles;
+import io.apogeemq.node.NodeKeys;
+import io.apogeemq.node.NodeNetwork;
+import io.apogeemq.node.NodeSettings;
+import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.server.Health;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.commons.cli.Options;
+import org.apache.commons.cli.ParseException;
+
+/** Runs all servers of one machine of a cluster in one process. */
+public final class NodeMain implements ServerProgram {
+    private static final String USAGE =
+            """
+            usage: mqnode FOLDER [options] [key=value ...]
+              FOLDER                   this machine's folder from 'mqadmin initCluster'
+              -p, --printConfigItem    print the effective settings of each server and exit
+                  --version            print the version and exit
+              -h, --help               print this and exit
+            Precedence: key=value arguments, environment (APOGEE_KEY_NAME), node.conf.
+            """;
+
+    /** Starts the node and waits for a signal to stop it. */
+    public static void main(String[] args) throws InterruptedException {
+        // The first logger opens the file, so this class has none.
+        logDir(List.of(args))
+                .ifPresentOrElse(
+                        dir ->
+                                System.getProperties()
+                                        .putIfAbsent("apogeemq.logDir", dir.toString()),
+                        () -> System.setProperty("apogeemq.logTo", "stdout"));
+        ServerMain.run(new NodeMain(), args);
+    }
+
+    /** Empty if no server will start. */
+    private static Optional<Path> logDir(List<String> args) {
+        if (args.isEmpty() || args.stream().anyMatch(it -> it.startsWith("-"))) {
+            return Optional.empty();
+        }
+        Path folder = Path.of(args.get(0)).toAbsolutePath();
+        ConfigSchema schema =
+                ConfigSchema.builder().add(NodeKeys.STATE_DIR, ConfigSchema.STRICT).build();
+        try {
+            ConfigValues values =
+                    schema.resolver()
+                            .file(ConfigFile.read(folder.resolve(NodeFiles.SETTINGS)))
+                            .environment(System.getenv())
+                            .words(args.subList(1, args.size()))
+                            .option("mqnode", ConfigSchema.STRICT, "false")
+                            .resolve();
+            return Optional.of(NodeKeys.stateDir(folder, values).resolve(NodeFiles.LOGS));
+        } catch (ConfigException reportedByTheStart) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public String usage() {
+        return USAGE;
+    }
+
+    @Override
+    public Options options() {
+        return new Options().addOption("p", "printConfigItem", false, "print the settings");
+    }
+
+    @Override
+    public List<String> run(Start start) throws ParseException {
+        if (start.line().getArgList().isEmpty() || start.configFile().isPresent()) {
+            throw new ParseException("name the folder of this node, without -c");
+        }
+        NodeSettings node = checkedSettings(start);
+        start.warnings().check(node.given());
+        if (start.line().hasOption("p")) {
+            return printed(node);
+        }
+        node.overridden().forEach(start.warnings()::add);
+        PeerSettings.warnings(node.given()).forEach(start.warnings()::add);
+
+        OwnNames.IN_DNS.await(node.given());
+        var network = new NodeNetwork(node);
+        network.checkMachine(start.warnings()::add);
+        network.requireFreePorts();
+        List<String> lines = startServers(start, node);
+        network.unreachablePeers().forEach(start.warnings()::add);
+        return lines;
+    }
+
+    /** Throws what is wrong with the settings of any server, before one of them starts. */
+    private static NodeSettings checkedSettings(Start start) {
+        List<String> args = start.line().getArgList();
+        NodeSettings node =
+                NodeSettings.read(
+                        Path.of(args.get(0)), start.environment(), args.subList(1, args.size()));
+        node.brokers().forEach(broker -> UserSources.check(broker.values()));
+        node.nameServer();
+        node.controller();
+        new DataOwner(node).check();
+        return node;
+    }
+
+    /** The order of the start, and in reverse of the stop. */
+    private static List<String> startServers(Start start, NodeSettings node) {
+        Parts parts = start.parts();
+        Consumer<String> warn = start.warnings()::add;
+        ConfigValues shared = node.shared();
+        EventLoops loops = parts.add(BrokerMain.ioThreads(shared, warn));
+        TlsStart.rehearse(loops, () -> checkedSettings(start).shared());
+        MonitoringPort monitoring = parts.add(new MonitoringPort(loops, BrokerMain.STARTING));
+        monitoring.open(shared, MetricsKeys.PORT);
+        new DataOwner(node).note();
+
+        NamesrvServer nameServer = parts.add(new NamesrvServer(node.nameServer(), loops));
+        nameServer.start();
+        Optional<NodeController> controller =
+                node.controller()
+                        .map(
+                                any ->
+                                        parts.add(
+                                                new NodeController(
+                                                        () -> node.controller().orElseThrow(),
+                                                        loops)));
+        controller.flatMap(NodeController::start).ifPresent(warn);
+        NodeBrokers brokers = parts.add(new NodeBrokers(node.brokers(), Machine.of(loops)));
+        brokers.start();
+
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "The node["
+                        + node.name()
+                        + "] boot success. The name servers are "
+                        + node.plan().nameServers());
+        List<MetricSource> metrics = new ArrayList<>(List.of(nameServer::collectMetrics));
+        controller.ifPresent(it -> metrics.add(it::collectMetrics));
+        startGateway(parts, node, loops, metrics::add).ifPresent(lines::add);
+        startConsole(parts, node, loops).ifPresent(lines::add);
+        monitoring.watch(
+                () ->
+                        Stream.of(controller.map(NodeController::health), brokers.health())
+                                .flatMap(Optional::stream)
+                                .reduce(nameServer.health(), Health::and),
+                out -> metrics.forEach(it -> it.collect(out)));
+        monitoring.join(brokers::collectMetrics);
+        brokers.awaitStart().forEach(warn);
+        lines.add(AccessConfig.of(shared).summary());
+        return lines;
+    }
+
+    /** It belongs to no broker, so it serves whichever of them lead or are down. */
+    private static Optional<String> startGateway(
+            Parts parts, NodeSettings node, EventLoops loops, Consumer<MetricSource> report) {
+        ConfigValues shared = node.shared();
+        if (!GrpcKeys.hasPort(shared)) {
+            return Optional.empty();
+        }
+        Map<String, String> own =
+                Map.of(
+                        ProxyKeys.SHARED_PORT.name(),
+                        Integer.toString(ProxyKeys.NO_PORT),
+                        ProxyKeys.CLUSTER.name(),
+                        shared.text(BrokerConfigKeys.BROKER_CLUSTER_NAME));
+        Credentials credentials =
+                AccessConfig.of(shared).innerCredentials().orElse(Credentials.NONE);
+        // It demands no checks of the brokers, which have the same settings and are as open to
+        // clients.
+        GrpcStart.startAlone(
+                parts,
+                node.resolver(ProxyKeys.SCHEMA, own).resolve(),
+                credentials,
+                false,
+                false,
+                loops,
+                report);
+        return Optional.of(
+                "gRPC endpoint: " + ClusterPlan.inUrl(node.name()) + ':' + GrpcKeys.port(shared));
+    }
+
+    private static Optional<String> startConsole(Parts parts, NodeSettings node, EventLoops loops) {
+        int port = node.given().intOf(NodeKeys.CONSOLE_PORT);
+        if (port < 0) {
+            return Optional.empty();
+        }
+        Set<String> hosts =
+                new HashSet<>(ClusterPlan.split(node.given().text(NodeKeys.CONSOLE_HOSTS)));
+        hosts.add(node.name());
+        var config =
+                new ConsoleConfig(
+                        node.bindAddress(), port, hosts, false, TlsStart.settings(node.shared()));
+        Console console =
+                parts.add(Console.start(config, node.plan().nameServers(), loops.budget()));
+        return Optional.of(
+                "The console is at "
+                        + console.url().replace("localhost", ClusterPlan.inUrl(node.name())));
+    }
+
+    private static List<String> printed(NodeSettings node) {
+        List<String> lines = new ArrayList<>(List.of("# namesrv"));
+        node.nameServer().effective().forEach((key, value) -> lines.add(key + '=' + value));
+        node.controller()
+                .ifPresent(
+                        controller -> {
+                            lines.add("# controller");
+                            controller
+                                    .effective()
+                                    .forEach((key, value) -> lines.add(key + '=' + value));
+                        });
+        for (BrokerConfig broker : node.brokers()) {
+            lines.add("# " + broker.identity().brokerName());
+            broker.values()
+                    .settings()
+                    .forEach(it -> lines.add(it.key().name() + '=' + it.shownText()));
+        }
+        lines.addAll(StartWarnings.withoutEffect(node.given()));
+        return lines;
+    }
+}
