@@ -48,6 +48,29 @@
                 </exclusion>
             </exclusions>
         </dependency>
+        <!-- These two apply YAML files. -->
+        <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-admin</artifactId>
+            <optional>true</optional>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-client</artifactId>
+            <optional>true</optional>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
         <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
@@ -57,11 +80,6 @@
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter-api</artifactId>
             <scope>provided</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.apogeemq</groupId>
-            <artifactId>apogeemq-client</artifactId>
-            <scope>test</scope>
         </dependency>
         <!-- ShadedJarsIT runs them in a process of its own; these two only have Maven build them first. -->
         <dependency>
@@ -181,6 +199,14 @@
                                 <relocation>
                                     <pattern>io.apogeemq.broker</pattern>
                                     <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.broker</shadedPattern>
+                                </relocation>
+                                <relocation>
+                                    <pattern>io.apogeemq.admin</pattern>
+                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.admin</shadedPattern>
+                                </relocation>
+                                <relocation>
+                                    <pattern>io.apogeemq.client</pattern>
+                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.client</shadedPattern>
                                 </relocation>
                                 <relocation>
                                     <pattern>io.netty</pattern>

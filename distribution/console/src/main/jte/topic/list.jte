@@ -91,7 +91,16 @@
         </select>
       </label>
     </div>
+    <label class="field"><span>${ui.t("topic.replicaSets")}</span>
+      <select name="replicaSets">
+        <option value="auto">${ui.t("topic.replicaSets.auto")}</option>
+        <option value="one">${ui.t("topic.replicaSets.one")}</option>
+        <option value="all">${ui.t("topic.replicaSets.all")}</option>
+      </select>
+      <small>${ui.t("topic.replicaSets.hint")}</small>
+    </label>
     @template.change.attributes(ui = ui, schema = TopicAttributes.SCHEMA, hint = ui.t("topic.attributes.hint"))
     @template.change.cluster(ui = ui, clusters = view.clusters())
+    @template.change.partial(ui = ui, problems = view.problems())
   `)
 `)

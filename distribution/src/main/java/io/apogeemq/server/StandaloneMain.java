@@ -1,5 +1,7 @@
 package io.apogeemq.server;
 
+import io.apogeemq.admin.metadata.ApplyFile;
+import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.GrpcKeys;
 import io.apogeemq.broker.config.MetricsKeys;
@@ -7,9 +9,12 @@ import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.console.ConsoleConfig;
 import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.Options;
 import org.apache.commons.cli.ParseException;
@@ -31,6 +36,7 @@ public final class StandaloneMain implements ServerProgram {
               -n, --namesrvPort PORT   port of the name server (default 9876; 0: any free port)
                   --externalPort PORT  its port for clients in another network, which get the
                                        broker's externalAddress (default: none)
+                  --apply FILE         create the topics, groups and users of a YAML file, as mqadmin apply does
                   --ports auto         use any free ports; the start lines show them
                   --consolePort PORT   port of the web console (default 8280; 0: any free port)
                   --consoleBind ADDR   its address (default 127.0.0.1); on any but loopback it is
@@ -63,6 +69,7 @@ public final class StandaloneMain implements ServerProgram {
                 .addOption(null, "noGrpc", false, "serve no gRPC clients")
                 .addOption("n", "namesrvPort", true, "port of the name server")
                 .addOption(null, "externalPort", true, "its port for external clients")
+                .addOption(null, "apply", true, "topics, groups and users")
                 .addOption(null, "ports", true, "auto: free ports");
     }
 
@@ -88,6 +95,7 @@ public final class StandaloneMain implements ServerProgram {
             ProxyFile.check(start, values, false);
         }
         OwnNames.IN_DNS.await(values);
+        var preparation = preparation(start);
         StandaloneServer server =
                 start.parts()
                         .add(
@@ -97,7 +105,8 @@ public final class StandaloneMain implements ServerProgram {
                                         externalPort,
                                         values,
                                         Optional.of(start.brokerFile()),
-                                        start.warnings()::add));
+                                        start.warnings()::add,
+                                        preparation));
         server.rehearse(() -> BrokerMain.checked(start, settings(start, anyPorts)));
         List<String> lines = new ArrayList<>();
         start.configFile().ifPresent(path -> lines.add("load config properties file OK, " + path));
@@ -118,6 +127,20 @@ public final class StandaloneMain implements ServerProgram {
         }
         lines.addAll(ServerProgram.accessLine(values, AccessConfig.of(values).summary()));
         return lines;
+    }
+
+    /** Reads the file of {@code --apply} at once, so that most mistakes show before a port is open. */
+    private static BiConsumer<BrokerServer, EventLoops> preparation(Start start) {
+        if (!start.line().hasOption("apply")) {
+            return (broker, loops) -> {};
+        }
+        Path path = Path.of(start.line().getOptionValue("apply"));
+        var file = new ApplyFile(path, start.environment());
+        file.requireNoMistake();
+        return (broker, loops) -> {
+            int changes = file.applyTo(broker, loops, start.warnings()::add);
+            log.info("file applied file={} changes={}", path, changes);
+        };
     }
 
     private static ConfigValues settings(Start start, boolean anyPorts) {

@@ -169,10 +169,11 @@ class ModuleRulesTest {
     }
 
     @Test
-    void yamlStaysBehindOnePackage() {
+    void yamlStaysInThePackagesThatReadIt() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.apogeemq.broker.access..")
+                .resideOutsideOfPackages(
+                        "io.apogeemq.broker.access..", "io.apogeemq.admin.metadata..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.snakeyaml..")

@@ -1,6 +1,7 @@
 package io.apogeemq.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
@@ -71,6 +72,24 @@ class StandaloneMainTest {
                     () -> admin.cluster().info().toString().contains("127.0.0.1:7"),
                     () -> "not registered again: " + admin.cluster().info());
         }
+    }
+
+    @Test
+    void doesNotStartWithAFileThatItsBrokerWouldRefuse() throws IOException {
+        Path file = Files.writeString(home.resolve("shop.yaml"), "topics:\n  a: {retention: 400d}");
+
+        assertNotEquals(
+                0,
+                run(
+                        "--ports",
+                        "auto",
+                        "--apply",
+                        file.toString(),
+                        "bindAddress=127.0.0.1",
+                        "brokerIP1=127.0.0.1",
+                        "brokerIP2=127.0.0.1",
+                        "mappedFileSizeCommitLog=16MiB"));
+        assertTrue(errors().contains("shop.yaml:2: the retention"), errors());
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.apogeemq.remoting.protocol.user.UserRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Serves the requests about users. No answer has a password. Threads: admin. */
 final class UserAdmin {
@@ -166,7 +167,18 @@ final class UserAdmin {
 
     void get(RemotingCommand request, Reply reply) {
         UserDirectory.View view = directory.view();
-        Answers.found(reply, view.rules().user(nameIn(request, reply)).map(it -> infoOf(view, it)));
+        Optional<User> user = view.rules().user(nameIn(request, reply));
+        if (user.isPresent() && offersPasswordOf(user.get(), request.bodyBytes())) {
+            reply.send(RemotingCommand.response(ResponseCode.SUCCESS, UserInfo.PASSWORD_MATCHES));
+        } else {
+            Answers.found(reply, user.map(it -> infoOf(view, it)));
+        }
+    }
+
+    /** Lets a super user find out whether setting a password would change it. */
+    private static boolean offersPasswordOf(User user, byte[] body) {
+        String password = body.length == 0 ? "" : UserInfo.fromJson(body).password();
+        return !password.isEmpty() && user.secrets().contains(Secret.of(password));
     }
 
     void list(RemotingCommand request, Reply reply) {

@@ -38,8 +38,8 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  *
  * <p>Errors and warnings name file and line. They quote nothing, not even the parser's message: any part may be a secret.
  */
-final class YamlFile {
-    static final int MAX_BYTES = 4 << 20;
+public final class YamlFile {
+    public static final int MAX_BYTES = 4 << 20;
     static final int MAX_DEPTH = 16;
     static final int MAX_ALIASES = 50;
     static final String MORE_HEAP = "remove accounts or entries, or give the broker a larger -Xmx";
@@ -53,13 +53,13 @@ final class YamlFile {
     private final Path path;
     private final Consumer<String> warnings;
 
-    YamlFile(Path path, Consumer<String> warnings) {
+    public YamlFile(Path path, Consumer<String> warnings) {
         this.path = path;
         this.warnings = warnings;
     }
 
     /** Empty if the file has only comments. */
-    Optional<Node> parse(byte[] content) {
+    public Optional<Node> parse(byte[] content) {
         if (content.length > MAX_BYTES) {
             throw problem(
                     Optional.empty(), "the file is larger than " + (MAX_BYTES >> 20) + " MiB");
@@ -197,7 +197,7 @@ final class YamlFile {
         return scalar.getValue();
     }
 
-    private static boolean isNull(Node node) {
+    public static boolean isNull(Node node) {
         return node instanceof ScalarNode scalar
                 && scalar.isPlain()
                 && NULLS.contains(scalar.getValue())

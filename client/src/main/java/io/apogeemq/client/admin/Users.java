@@ -65,6 +65,15 @@ public final class Users {
         return fetch(brokerAddress, name);
     }
 
+    /** Whether this is a valid password of the user. False also if the broker can't tell. */
+    public boolean hasPassword(String brokerAddress, String name, Secret password) {
+        byte[] question = UserInfo.of(name, password.reveal(), "", "").toJson();
+        Answer answer = askAbout("lookup", brokerAddress, AUTH_GET_USER, name, question);
+        return answer.body().length == 0
+                ? answer.remark().equals(UserInfo.PASSWORD_MATCHES)
+                : UserInfo.fromJson(answer.body()).password().equals(password.reveal());
+    }
+
     /** Creates a user, or gives it this password, type and status. */
     public String put(String masterAddress, UserInfo user) {
         boolean exists = fetch(masterAddress, user.username()).isPresent();

@@ -12,6 +12,7 @@ import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.tls.ClientTls;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,7 @@ public final class Invocation implements AutoCloseable {
     private final Arguments arguments;
     private final Destination destination;
     private final Identity identity;
+    private final Map<String, String> environment;
     private final boolean isJson;
     private final PrintStream out;
     private final PrintStream err;
@@ -48,12 +50,14 @@ public final class Invocation implements AutoCloseable {
             Arguments arguments,
             Destination destination,
             Identity identity,
+            Map<String, String> environment,
             boolean isJson,
             PrintStream out,
             PrintStream err) {
         this.arguments = requireNonNull(arguments, "arguments");
         this.destination = requireNonNull(destination, "destination");
         this.identity = requireNonNull(identity, "identity");
+        this.environment = environment;
         this.isJson = isJson;
         this.out = requireNonNull(out, "out");
         this.err = requireNonNull(err, "err");
@@ -61,6 +65,10 @@ public final class Invocation implements AutoCloseable {
 
     public Arguments arguments() {
         return arguments;
+    }
+
+    public Map<String, String> environment() {
+        return environment;
     }
 
     /** Whether the output is JSON. */

@@ -233,6 +233,7 @@ public final class MqAdmin {
                 arguments,
                 destination,
                 Identity.find(arguments, destination.context(), environment),
+                environment,
                 output.equals("json"),
                 out,
                 err);

@@ -31,6 +31,11 @@ public final class Targets extends Change {
         return new Targets(brokers.stream().map(BrokerNode::address).toList());
     }
 
+    /** The brokers at these addresses. */
+    public static Targets ofAddresses(List<String> addresses) {
+        return new Targets(addresses);
+    }
+
     /** One broker. */
     public static Targets ofBroker(String address) {
         return new Targets(List.of(address));

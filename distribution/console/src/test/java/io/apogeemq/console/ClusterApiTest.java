@@ -94,7 +94,10 @@ class ClusterApiTest {
 
     @Test
     void createsOnEveryMasterAndNeverChangesATopicThatExists() {
-        var created = api.json("/topics", "{\"topic\":\"once\",\"messageType\":\"fifo\"}");
+        var created =
+                api.json(
+                        "/topics",
+                        "{\"topic\":\"once\",\"messageType\":\"fifo\",\"replicaSets\":\"all\"}");
 
         assertEquals(2, created.arrayOrEmpty("brokers").size());
         assertProblem(409, "exists", api.post("/topics", "{\"topic\":\"once\",\"queues\":1}"));
@@ -105,6 +108,18 @@ class ClusterApiTest {
                 settings.stream().map(it -> it.requireInt("readQueueNums")).toList());
         assertEquals(
                 "FIFO", settings.get(0).requireObject("attributes").requireString("message.type"));
+    }
+
+    @Test
+    void putsOrderedLiteAndDeduplicatingTopicsOnOneReplicaSet() {
+        for (String form :
+                List.of(
+                        "topic=sole-a&messageType=fifo",
+                        "topic=sole-b&messageType=lite",
+                        "topic=sole-c&attributes=dedup.window%3D1m",
+                        "topic=sole-d&replicaSets=one")) {
+            assertEquals(1, api.json("/topics", form).arrayOrEmpty("brokers").size(), form);
+        }
     }
 
     @Test

@@ -96,6 +96,12 @@ class MissingBrokerTest {
     }
 
     @Test
+    void aTopicForOneReplicaSetIsCreatedOnlyWhenToldTo() {
+        assertRefused(api.post("/topics", "topic=keyed&messageType=fifo"));
+        api.json("/topics", "topic=keyed&messageType=fifo&partial=true");
+    }
+
+    @Test
     void aResetGoesOnWithoutItOnlyWhenToldTo() {
         String order = "topic=orders&plan=broker-a:0:0";
         assertRefused(api.post("/groups/billing/reset", order));

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -68,7 +69,15 @@ public final class StandaloneServer implements AutoCloseable {
      */
     public static StandaloneServer start(
             Path home, int nameServerPort, ConfigValues brokerValues, Optional<Path> file) {
-        return start(home, nameServerPort, 0, brokerValues, file, false, log::warn);
+        return start(
+                home,
+                nameServerPort,
+                0,
+                brokerValues,
+                file,
+                false,
+                log::warn,
+                (broker, loops) -> {});
     }
 
     /** The same, with the port for metrics and health that the broker's settings name, and the NameServer's external port; 0: none. */
@@ -79,7 +88,27 @@ public final class StandaloneServer implements AutoCloseable {
             ConfigValues brokerValues,
             Optional<Path> file,
             Consumer<String> warn) {
-        return start(home, nameServerPort, externalPort, brokerValues, file, true, warn);
+        return startMonitored(
+                home,
+                nameServerPort,
+                externalPort,
+                brokerValues,
+                file,
+                warn,
+                (broker, loops) -> {});
+    }
+
+    /** The same, with a step that runs when the broker serves, and before the probe says that it is ready. */
+    static StandaloneServer startMonitored(
+            Path home,
+            int nameServerPort,
+            int externalPort,
+            ConfigValues brokerValues,
+            Optional<Path> file,
+            Consumer<String> warn,
+            BiConsumer<BrokerServer, EventLoops> preparation) {
+        return start(
+                home, nameServerPort, externalPort, brokerValues, file, true, warn, preparation);
     }
 
     private static StandaloneServer start(
@@ -89,7 +118,8 @@ public final class StandaloneServer implements AutoCloseable {
             ConfigValues given,
             Optional<Path> file,
             boolean isMonitored,
-            Consumer<String> warn) {
+            Consumer<String> warn,
+            BiConsumer<BrokerServer, EventLoops> preparation) {
         BrokerConfig.of(given, file, home); // reports invalid settings before anything starts
         ConfigValues brokerValues = withInnerCredentials(given);
         NamesrvConfig namesrvConfig =
@@ -110,6 +140,7 @@ public final class StandaloneServer implements AutoCloseable {
             BrokerServer broker = parts.add(new BrokerServer(brokerConfig, loops));
             nameServer.useRules(broker::accessRules);
             broker.start();
+            preparation.accept(broker, loops);
             monitoring.watch(
                     () -> nameServer.health().and(broker.health()),
                     out -> {

@@ -16,10 +16,11 @@ import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import io.apogeemq.remoting.protocol.topic.TopicStatsTable;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /**
- * The admin requests of the kit. The client library would bring compression libraries along.
+ * The admin requests of the kit.
  *
  * <p>Threads: safe for any thread; waits for the broker.
  */
@@ -70,14 +71,27 @@ final class BrokerAdmin {
         createTopic(GroupName.deadLetterTopic(group), 1);
     }
 
+    void createMissingTopicsOf(String group) {
+        for (String topic :
+                List.of(GroupName.retryTopic(group), GroupName.deadLetterTopic(group))) {
+            if (stats(topic).code() == ResponseCode.TOPIC_NOT_EXIST) {
+                createTopic(topic, 1);
+            }
+        }
+    }
+
     long messageCount(String topic) {
-        var header = new TopicHeader(topic);
-        Answer answer = ask(RemotingCommand.request(RequestCode.GET_TOPIC_STATS_INFO, header));
+        Answer answer = stats(topic);
         if (answer.code() == ResponseCode.TOPIC_NOT_EXIST) {
             return 0;
         }
         var stats = TopicStatsTable.fromJson(answer.require("count of topic '" + topic + "'"));
         return stats.offsetTable().values().stream().mapToLong(TopicOffset::maxOffset).sum();
+    }
+
+    private Answer stats(String topic) {
+        return ask(
+                RemotingCommand.request(RequestCode.GET_TOPIC_STATS_INFO, new TopicHeader(topic)));
     }
 
     private Answer ask(RemotingCommand request) {

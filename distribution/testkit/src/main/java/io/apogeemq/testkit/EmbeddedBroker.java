@@ -2,9 +2,12 @@ package io.apogeemq.testkit;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.admin.metadata.ApplyFile;
+import io.apogeemq.common.error.MqException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -83,6 +86,22 @@ public final class EmbeddedBroker implements AutoCloseable {
     }
 
     /**
+     * Creates or updates what a YAML file declares, as {@code mqadmin apply} does. Groups also get
+     * their retry and dead-letter topics.
+     *
+     * @throws IllegalArgumentException with the line of each mistake
+     */
+    public void apply(Path file) {
+        try {
+            var declared = new ApplyFile(requireNonNull(file, "file"), System.getenv());
+            servers.apply(declared);
+            declared.groups().forEach(admin::createMissingTopicsOf);
+        } catch (MqException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /**
      * The number of messages that have arrived in a topic, consumed or not; 0 if there is no such
      * topic. A delayed message counts once it is due.
      */
@@ -138,6 +157,7 @@ public final class EmbeddedBroker implements AutoCloseable {
     public static final class Builder {
         private final Set<String> topics = new LinkedHashSet<>();
         private final Set<String> groups = new LinkedHashSet<>();
+        private final List<Path> files = new ArrayList<>();
         private final Map<String, String> settings = new LinkedHashMap<>();
 
         private Builder() {}
@@ -154,6 +174,12 @@ public final class EmbeddedBroker implements AutoCloseable {
             return this;
         }
 
+        /** See {@link EmbeddedBroker#apply}. */
+        public Builder apply(Path file) {
+            files.add(requireNonNull(file, "file"));
+            return this;
+        }
+
         /** A setting of the broker, as in {@code broker.conf}. An unknown key stops the start. */
         public Builder setting(String key, String value) {
             settings.put(requireNonNull(key, "key"), requireNonNull(value, "value"));
@@ -166,6 +192,7 @@ public final class EmbeddedBroker implements AutoCloseable {
             try {
                 topics.forEach(broker::createTopic);
                 groups.forEach(broker::createGroup);
+                files.forEach(broker::apply);
                 return broker;
             } catch (RuntimeException e) {
                 broker.close();

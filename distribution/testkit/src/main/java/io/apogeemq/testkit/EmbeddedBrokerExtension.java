@@ -1,5 +1,6 @@
 package io.apogeemq.testkit;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +88,7 @@ final class EmbeddedBrokerExtension
         EmbeddedBroker broker = running.broker();
         List.of(wanted.topics()).forEach(broker::createTopic);
         List.of(wanted.groups()).forEach(broker::createGroup);
+        List.of(wanted.apply()).forEach(file -> broker.apply(Path.of(file)));
         return new Lease(broker, publish(broker.nameServerAddress(), wanted.addressProperties()));
     }
 

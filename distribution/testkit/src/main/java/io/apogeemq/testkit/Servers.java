@@ -1,5 +1,6 @@
 package io.apogeemq.testkit;
 
+import io.apogeemq.admin.metadata.ApplyFile;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * The running parts of an embedded broker, started in order and closed in reverse.
@@ -56,6 +58,8 @@ final class Servers implements AutoCloseable {
     private final String nameServerAddress;
     private final String brokerAddress;
     private final Caller caller;
+    private final EventLoops loops;
+    private final BrokerServer broker;
 
     /** @param settings of the broker; they override the defaults */
     Servers(Map<String, String> settings) {
@@ -64,8 +68,7 @@ final class Servers implements AutoCloseable {
             directory = createDirectory();
             stops.push(this::deleteDirectory);
             TlsSettings tls = TlsSettings.of(values(settings));
-            EventLoops loops =
-                    new EventLoops("embedded-broker-io", 1, EventLoops.Transport.NIO, tls);
+            loops = new EventLoops("embedded-broker-io", 1, EventLoops.Transport.NIO, tls);
             stops.push(loops::close);
             loops.tls().prepare();
             machine = new FastForwardMachine(Machine.of(loops));
@@ -76,7 +79,7 @@ final class Servers implements AutoCloseable {
             nameServer.start();
             nameServerAddress = LOOPBACK + ':' + nameServer.port();
 
-            var broker = new BrokerServer(brokerConfig(settings), machine, RoomyDisk.files());
+            broker = new BrokerServer(brokerConfig(settings), machine, RoomyDisk.files());
             stops.push(broker::close);
             broker.start();
             brokerAddress = broker.address();
@@ -116,6 +119,10 @@ final class Servers implements AutoCloseable {
 
     String brokerAddress() {
         return brokerAddress;
+    }
+
+    void apply(ApplyFile file) {
+        file.applyTo(broker, loops, LoggerFactory.getLogger(EmbeddedBroker.class)::warn);
     }
 
     /** For requests of the kit itself. */

@@ -32,6 +32,9 @@ public @interface WithEmbeddedBroker {
     /** Consumer groups that exist from the start, with their retry and dead-letter topics. */
     String[] groups() default {};
 
+    /** Paths of YAML files for {@link EmbeddedBroker#apply}, from the working directory. */
+    String[] apply() default {};
+
     /** Settings of the broker, each as {@code key=value}. */
     String[] settings() default {};
 

@@ -61,6 +61,7 @@ import io.apogeemq.admin.message.ShowDeadLetter;
 import io.apogeemq.admin.message.TimerList;
 import io.apogeemq.admin.message.TimerRecall;
 import io.apogeemq.admin.message.TransactionList;
+import io.apogeemq.admin.metadata.Apply;
 import io.apogeemq.admin.metadata.ExportConfigs;
 import io.apogeemq.admin.metadata.ExportMetadata;
 import io.apogeemq.admin.metadata.ImportMetadata;
@@ -173,6 +174,7 @@ public final class AllCommands implements CommandList {
                 ShowUsers.listAcl(),
                 CopyUsers.acls(),
                 ExplainAccess.command(),
+                Apply.command(),
                 ExportMetadata.command(),
                 ImportMetadata.command(),
                 ExportConfigs.command(),

@@ -30,6 +30,11 @@ final class ExportFile {
         report(call, save(call, name, content, false));
     }
 
+    /** The same for a text. */
+    static void writeText(Invocation call, String name, String content) {
+        report(call, save(call, name, content, false));
+    }
+
     /** The same for several files, by name. The result names their folder. */
     static void write(Invocation call, Map<String, JsonBody> contents) {
         contents.forEach((name, content) -> save(call, name, content, false));
@@ -47,11 +52,17 @@ final class ExportFile {
     }
 
     private static Path save(Invocation call, String name, JsonBody content, boolean isSecret) {
+        return save(
+                call,
+                name,
+                IndentedJson.of(WireJson.text(content)) + System.lineSeparator(),
+                isSecret);
+    }
+
+    private static Path save(Invocation call, String name, String content, boolean isSecret) {
         Path folder = folder(call);
         Path file = folder.resolve(name);
-        byte[] text =
-                (IndentedJson.of(WireJson.text(content)) + System.lineSeparator())
-                        .getBytes(StandardCharsets.UTF_8);
+        byte[] text = content.getBytes(StandardCharsets.UTF_8);
         try {
             Files.createDirectories(folder);
             if (isSecret) {

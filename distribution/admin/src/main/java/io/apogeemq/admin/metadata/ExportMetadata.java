@@ -38,6 +38,10 @@ public final class ExportMetadata {
                 .with(ExportFile.option())
                 .with(
                         OptionTexts.atMostOneOf(
+                                OptionTexts.flag(
+                                        null,
+                                        "yaml",
+                                        "also users and rules, to metadata.yaml for 'mqadmin apply'"),
                                 OptionTexts.flag("t", "topic", "only topics, to topic.json"),
                                 OptionTexts.flag(
                                         "g",
@@ -51,13 +55,20 @@ public final class ExportMetadata {
                                         null,
                                         "forStore",
                                         "all tables of broker -b, for 'mqstore adopt'")))
+                .with(Apply.brokersOption())
                 .flag("s", "specialTopic", "also retry and dead-letter topics")
                 .examples("-c DefaultCluster -f export", "-b 192.0.2.1:10911 --forStore -f export")
                 .runs(ExportMetadata::run);
     }
 
     private static void run(Invocation call) {
-        if (call.arguments().has("users")) {
+        boolean isYaml = call.arguments().has("yaml");
+        if (call.arguments().has(isYaml ? "brokerAddr" : "brokers")) {
+            throw new UsageProblem("--yaml needs a cluster (-c), and --brokers needs --yaml");
+        }
+        if (isYaml) {
+            ExportFile.writeText(call, "metadata.yaml", new YamlExport(call).text());
+        } else if (call.arguments().has("users")) {
             ExportFile.writeSecret(
                     call, "users.json", UsersFile.of(call.admin().users(), oneBroker(call)));
         } else if (call.arguments().has("forStore")) {

@@ -101,7 +101,7 @@ public final class ImportMetadata {
         }
     }
 
-    private static void print(PrintStream out, List<ImportPlan.Change> changes) {
+    static void print(PrintStream out, List<ImportPlan.Change> changes) {
         if (!changes.isEmpty()) {
             TextTable.of(changes)
                     .column("#Broker", 22, ImportPlan.Change::broker)

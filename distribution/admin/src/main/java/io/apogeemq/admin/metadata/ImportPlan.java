@@ -7,9 +7,11 @@ import io.apogeemq.remoting.protocol.growth.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -26,7 +28,7 @@ import java.util.stream.Collectors;
 final class ImportPlan {
     private final Map<String, Metadata> present; // by address, in the order of the broker names
     private final List<Change> changes = new ArrayList<>();
-    private final List<String> notes = new ArrayList<>();
+    private final Set<String> notes = new LinkedHashSet<>();
     private final Map<String, SortedMap<String, TopicConfig>> topics =
             new HashMap<>(); // by address
     private final Map<String, SortedMap<String, SubscriptionGroupConfig>> groups = new HashMap<>();
@@ -40,13 +42,18 @@ final class ImportPlan {
     record Change(String broker, String action, String kind, String name, String details)
             implements BoundBody {}
 
-    ImportPlan(Metadata wanted, Map<String, Metadata> present) {
+    /** A plan without changes, for a caller that decides them. */
+    ImportPlan(Map<String, Metadata> present) {
         this.present = present;
         for (String address : present.keySet()) {
             topics.put(address, new TreeMap<>());
             groups.put(address, new TreeMap<>());
             settings.put(address, new ArrayList<>());
         }
+    }
+
+    ImportPlan(Metadata wanted, Map<String, Metadata> present) {
+        this(present);
         int position = 0;
         for (TopicConfig topic : wanted.topics().values()) {
             plan(topic, position++);
@@ -62,6 +69,10 @@ final class ImportPlan {
     /** Where the cluster will differ from the file. */
     List<String> notes() {
         return List.copyOf(notes);
+    }
+
+    void note(String text) {
+        notes.add(text);
     }
 
     /** What to send to one master. */
@@ -118,7 +129,7 @@ final class ImportPlan {
                             + topic.topicName()
                             + "' is ordered; an export lacks its fixed queues, set them with 'mqadmin updateOrderConf'");
         }
-        shares.forEach((address, share) -> plan(address, share, existing.get(address)));
+        shares.forEach(this::put);
     }
 
     /** Each topic begins at another master, so that small topics don't all go to the first. */
@@ -141,7 +152,9 @@ final class ImportPlan {
         return total / count + (index < total % count ? 1 : 0);
     }
 
-    private void plan(String address, TopicConfig share, TopicConfig oldOrNull) {
+    /** Gives a master this topic, unless it has it so. */
+    void put(String address, TopicConfig share) {
+        TopicConfig oldOrNull = present.get(address).topics().get(share.topicName());
         String details =
                 oldOrNull == null
                         ? queues(share)
@@ -169,22 +182,28 @@ final class ImportPlan {
                                     .retryQueueNums(
                                             old == null ? retryQueues : old.retryQueueNums())
                                     .build();
-                    String details = old == null ? "" : differences(settings(old), settings(share));
-                    if (old == null || !details.isEmpty()) {
-                        groups.get(address).put(group.groupName(), share);
-                        changes.add(
-                                new Change(
-                                        address,
-                                        old == null ? "create" : "update",
-                                        "group",
-                                        group.groupName(),
-                                        details));
-                    }
+                    put(address, share);
                 });
     }
 
+    /** The same for a group. */
+    void put(String address, SubscriptionGroupConfig group) {
+        SubscriptionGroupConfig old = present.get(address).groups().get(group.groupName());
+        String details = old == null ? "" : differences(settings(old), settings(group));
+        if (old == null || !details.isEmpty()) {
+            groups.get(address).put(group.groupName(), group);
+            changes.add(
+                    new Change(
+                            address,
+                            old == null ? "create" : "update",
+                            "group",
+                            group.groupName(),
+                            details));
+        }
+    }
+
     /** It goes to the masters that have its topic. */
-    private void plan(Setting setting) {
+    void plan(Setting setting) {
         String topic = setting.topic();
         List<String> masters =
                 present.keySet().stream()
@@ -242,6 +261,7 @@ final class ImportPlan {
         Map<String, Object> settings = new TreeMap<>(topic.attributes());
         settings.put("order", topic.order());
         settings.put("perm", topic.perm());
+        settings.put("queues", topic.writeQueueNums());
         settings.put("topicFilterType", topic.topicFilterType());
         settings.put("topicSysFlag", topic.topicSysFlag());
         return settings;
@@ -259,6 +279,7 @@ final class ImportPlan {
         settings.put("groupSysFlag", group.groupSysFlag());
         settings.put("notifyConsumerIdsChangedEnable", group.notifyConsumerIdsChangedEnable());
         settings.put("retryMaxTimes", group.retryMaxTimes());
+        settings.put("retryQueueNums", group.retryQueueNums());
         settings.put("subscriptionDataSet", group.subscriptionDataSet());
         settings.put("whichBrokerWhenConsumeSlowly", group.whichBrokerWhenConsumeSlowly());
         return settings;

@@ -39,7 +39,16 @@ record Metadata(
 
     /** What users have on a broker, with retry and dead-letter topics. */
     static Metadata of(AdminClient admin, String address) {
-        ifKnown(() -> admin.growth().plans(address)).ifPresent(Metadata::requireNoPlan);
+        requireNoPlan(plans(admin, address));
+        return asItIs(admin, address);
+    }
+
+    static List<GrowthPlan> plans(AdminClient admin, String address) {
+        return ifKnown(() -> admin.growth().plans(address)).orElse(List.of());
+    }
+
+    /** Also with the temporary settings of topics that grow or move. */
+    static Metadata asItIs(AdminClient admin, String address) {
         BrokerContents broker = admin.cluster().contents(address);
         Set<String> reserved = broker.systemTopics();
         SortedMap<String, TopicConfig> topics = new TreeMap<>(broker.topics());
@@ -78,7 +87,7 @@ record Metadata(
     }
 
     /** A plan closes a topic for a while, and has its queues on two brokers. */
-    private static void requireNoPlan(List<GrowthPlan> plans) {
+    static void requireNoPlan(List<GrowthPlan> plans) {
         for (GrowthPlan plan : plans) {
             if (!plan.topic().equals(GrowthPlan.WHOLE_BROKER)) {
                 throw new CommandFailed(

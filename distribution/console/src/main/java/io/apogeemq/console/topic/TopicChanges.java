@@ -1,6 +1,7 @@
 package io.apogeemq.console.topic;
 
 import io.apogeemq.admin.operation.Change;
+import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.admin.operation.TopicDeletion;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
@@ -31,13 +32,23 @@ import java.util.OptionalLong;
 /** Creates and deletes topics. */
 public final class TopicChanges {
 
-    /** A topic to create on every master of a cluster. */
+    /** How many replica sets get a new topic. */
+    public enum ReplicaSets {
+        AUTO,
+        ONE,
+        ALL
+    }
+
+    /** A topic to create in a cluster. */
     public record Creation(
             @Required String topic,
-            @Doc("On each broker") @Default("8") @Range(min = 1, max = 65_536) int queues,
+            @Doc("On each replica set") @Default("8") @Range(min = 1, max = 65_536) int queues,
             Optional<TopicType> messageType,
             @Doc("Needed if there are several") String cluster,
-            Attributes attributes) {
+            Attributes attributes,
+            @Doc("auto: one for a FIFO, lite or de-duplicating topic, else all") @Default("auto")
+                    ReplicaSets replicaSets,
+            @Doc("Put it on one replica set although another is missing") boolean partial) {
         public Creation {
             Optional<String> problem = TopicName.problem(topic);
             if (problem.isPresent()) {
@@ -99,6 +110,12 @@ public final class TopicChanges {
                         .withAttributes(attributes);
         List<String> problems = roster.all().masters().missing();
         List<BrokerNode> masters = masters(call, wanted.cluster());
+        if (wanted.replicaSets() == ReplicaSets.ONE
+                || (wanted.replicaSets() == ReplicaSets.AUTO && Placement.needsOneSet(config))) {
+            // A missing set may have the topic already.
+            roster.all().masters().wholeUnless(wanted.partial());
+            masters = oneOf(call, masters, wanted.topic());
+        }
         Change change = new Change(masters);
         change.each(address -> admin.topics().update(address, config));
         Changes.requireAll(call, change, masters);
@@ -115,6 +132,19 @@ public final class TopicChanges {
                         OptionalDouble.of(0));
         directory.amend(all -> all.with(created));
         return new Changed(wanted.topic(), change.addresses(), problems);
+    }
+
+    private List<BrokerNode> oneOf(Call call, List<BrokerNode> masters, String topic) {
+        List<String> open =
+                masters.stream()
+                        .filter(it -> Placement.takesTopics(admin, it.address()))
+                        .map(BrokerNode::brokerName)
+                        .toList();
+        if (open.isEmpty()) {
+            throw new HttpError(503, call.ui().t("topic.noOpenSet"));
+        }
+        List<String> chosen = Placement.choose(topic, open, 1);
+        return masters.stream().filter(it -> chosen.contains(it.brokerName())).toList();
     }
 
     private List<BrokerNode> masters(Call call, String cluster) {

@@ -29,6 +29,9 @@ public record UserInfo(
     public static final String ENABLED = "enable";
     public static final String DISABLED = "disable";
 
+    /** Our whole answer to a lookup whose body has a valid password of the user. */
+    public static final String PASSWORD_MATCHES = "the password matches";
+
     /** For a request. */
     public static UserInfo of(
             String username, String password, String userType, String userStatus) {

@@ -1,0 +1,155 @@
+package io.apogeemq.admin.metadata;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Context;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.code.ResponseCode;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.cli.Option;
+
+/**
+ * Gives a cluster the topics, groups and users of a YAML file. Nothing is changed unless the whole file is valid and all masters answer.
+ *
+ * <p>Threads: confined to the main thread.
+ */
+public final class Apply {
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Invocation call;
+    private final long waitNanos;
+    private final long beganNanos;
+    private final ApplyFile file;
+    private final Set<ImportPlan.Change> made = new LinkedHashSet<>(); // by all attempts
+    private String awaited = "";
+
+    private Apply(Invocation call) {
+        this.call = call;
+        waitNanos = TimeUnit.SECONDS.toNanos(call.arguments().intOr("wait", 0, 0, 86_400));
+        file = new ApplyFile(Path.of(call.arguments().require("filename")), call.environment());
+        beganNanos = call.clock().nanoTime();
+    }
+
+    public static Command command() {
+        return Command.named("apply", Subject.METADATA)
+                .purpose("create or update the topics, groups and users of a YAML file")
+                .required(
+                        "f",
+                        "filename",
+                        "the file; its queues and quotas count on each replica set")
+                .value("c", "clusterName", "name of the cluster, if there are several")
+                .flag(null, "dryRun", "only show what would change")
+                .value("wait", "seconds to wait for a cluster that is starting (default: 0)")
+                .with(brokersOption())
+                .examples(
+                        "-f shop.yaml --dryRun",
+                        "-f shop.yaml --wait 120 --brokers broker-a,broker-b")
+                .runs(call -> new Apply(call).run());
+    }
+
+    static Option brokersOption() {
+        return OptionTexts.value(
+                "brokers", "replica sets that must have a master (default: all known ones)");
+    }
+
+    static List<ReplicaSet> replicaSets(Invocation call) {
+        Set<String> expected =
+                call.arguments().text("brokers").stream()
+                        .flatMap(it -> Stream.of(it.split("[,;\\s]+")))
+                        .filter(it -> !it.isEmpty())
+                        .collect(Collectors.toSet());
+        Optional<String> cluster =
+                call.arguments()
+                        .text("clusterName")
+                        .or(() -> call.context().flatMap(Context::clusterName));
+        return ReplicaSet.allOf(call.admin(), cluster, expected);
+    }
+
+    private void run() {
+        try {
+            while (!attempt()) {
+                call.pause(PAUSE_NANOS);
+            }
+        } catch (InvalidFile e) {
+            e.getMessage().lines().forEach(call::warn);
+            call.answerMembers(json -> json.objects("mistakes", e.mistakes()), out -> {});
+            throw new CommandFailed("the file was not applied; mistakes: " + e.mistakes().size());
+        }
+    }
+
+    /** Returns false if it is worth another one. */
+    private boolean attempt() {
+        boolean isDryRun = call.arguments().has("dryRun");
+        ApplyPlan plan;
+        try {
+            plan = file.plan(call.admin(), replicaSets(call), call.credentials().accessKey());
+            if (!isDryRun) {
+                plan.fixOrders();
+            }
+        } catch (MqException e) {
+            file.requireNoMistake();
+            if (waitsAfter(e)) {
+                return false;
+            }
+            throw e;
+        }
+        Targets targets = Targets.ofAddresses(plan.addresses());
+        if (!isDryRun) {
+            targets.each(address -> plan.applyTo(address, call::warn));
+        }
+        List<String> done = targets.done();
+        plan.changes().stream().filter(it -> done.contains(it.broker())).forEach(made::add);
+        if (targets.failures().values().stream().anyMatch(this::waitsAfter)) {
+            return false;
+        }
+        report(plan, targets, isDryRun);
+        return true;
+    }
+
+    private boolean waitsAfter(MqException failure) {
+        boolean isFinal =
+                failure instanceof BrokerRefusedException refused
+                        && refused.code() == ResponseCode.INVALID_PARAMETER;
+        if (isFinal || call.clock().nanoTime() - beganNanos >= waitNanos) {
+            return false;
+        }
+        if (!awaited.equals(failure.getMessage())) {
+            awaited = failure.getMessage();
+            call.warn("waiting: " + awaited);
+        }
+        return true;
+    }
+
+    private void report(ApplyPlan plan, Targets targets, boolean isDryRun) {
+        plan.notes().forEach(call::warn);
+        targets.finish(
+                call,
+                json ->
+                        json.objects("changes", made)
+                                .member("dryRun", isDryRun)
+                                .strings("notes", plan.notes()),
+                out -> ImportMetadata.print(out, List.copyOf(made)));
+        if (plan.addresses().size() > 1 && !made.isEmpty()) {
+            call.line("queues and quotas count on each replica set");
+        }
+        plan.undeclared(file.declarations()).forEach(call::line);
+        String result = isDryRun ? "dry run, nothing was changed" : "applied";
+        call.line(
+                (made.isEmpty() ? "nothing to change" : result + "; changes: " + made.size())
+                        + (plan.notes().isEmpty()
+                                ? ""
+                                : "; differences that stay: " + plan.notes().size()));
+    }
+}

@@ -1,0 +1,142 @@
+package io.apogeemq.admin.metadata;
+
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The difference between a YAML file and a cluster, and the requests that remove it. Threads: confined to its creator. */
+final class ApplyPlan {
+    private static final int NAMES_SHOWN = 5;
+
+    private final AdminClient admin;
+    private final List<ReplicaSet> sets;
+    private final ImportPlan tables;
+    private final Map<String, UserPlan> users = new LinkedHashMap<>(); // by address
+
+    ApplyPlan(Declarations file, AdminClient admin, List<ReplicaSet> sets, String signer) {
+        this.admin = admin;
+        this.sets = sets;
+        Map<String, Metadata> present = new LinkedHashMap<>();
+        sets.forEach(it -> present.put(it.address(), it.contents()));
+        tables = new ImportPlan(present);
+        file.topics().forEach(it -> new TopicPlan(it, sets, tables).decide(this::isUnused));
+        file.groups().forEach(this::plan);
+        file.modes().forEach(tables::plan);
+        for (ReplicaSet set : sets) {
+            var plan = new UserPlan(admin.users(), set.address(), file.users(), signer);
+            plan.notes().forEach(tables::note);
+            users.put(set.address(), plan);
+        }
+    }
+
+    List<String> addresses() {
+        return List.copyOf(users.keySet());
+    }
+
+    List<ImportPlan.Change> changes() {
+        return Stream.concat(
+                        tables.changes().stream(),
+                        users.values().stream().flatMap(it -> it.changes().stream()))
+                .toList();
+    }
+
+    /** Where the cluster will differ from the file. */
+    List<String> notes() {
+        return tables.notes();
+    }
+
+    /** Sentences about the topics and groups that only the cluster has. Another file may declare them. */
+    List<String> undeclared(Declarations file) {
+        Set<String> topics = new TreeSet<>();
+        Set<String> groups = new TreeSet<>();
+        for (ReplicaSet set : sets) {
+            topics.addAll(set.contents().topics().keySet());
+            groups.addAll(set.contents().groups().keySet());
+        }
+        topics.removeIf(it -> TopicName.isRetry(it) || TopicName.isDeadLetter(it));
+        file.topics().forEach(it -> topics.remove(it.entry().name()));
+        file.groups().forEach(it -> groups.remove(it.name()));
+        return Stream.concat(
+                        staying("topics", topics, "deleteTopic"),
+                        staying("groups", groups, "deleteSubGroup"))
+                .toList();
+    }
+
+    private static Stream<String> staying(String kind, Set<String> names, String command) {
+        String shown =
+                names.stream().limit(NAMES_SHOWN).collect(Collectors.joining(", "))
+                        + (names.size() > NAMES_SHOWN ? " and more" : "");
+        return names.isEmpty()
+                ? Stream.empty()
+                : Stream.of(
+                        "%s that the file lacks stay: %s; 'mqadmin %s' deletes one"
+                                .formatted(kind, shown, command));
+    }
+
+    /**
+     * Gives the NameServers the queues of ordered topics, as updateTopic does. It comes first: a later run would not repeat it for a topic that exists.
+     */
+    void fixOrders() {
+        Map<String, Map<String, Integer>> orders = new TreeMap<>();
+        for (ReplicaSet set : sets) {
+            tables.of(set.address())
+                    .topics()
+                    .forEach(
+                            (name, topic) -> {
+                                if (topic.order()
+                                        && set.topic(name).filter(TopicConfig::order).isEmpty()) {
+                                    orders.computeIfAbsent(name, it -> new TreeMap<>())
+                                            .put(set.name(), topic.writeQueueNums());
+                                }
+                            });
+        }
+        orders.forEach(admin.topics()::mergeOrder);
+    }
+
+    void applyTo(String address, Consumer<String> warnings) {
+        tables.of(address).applyTo(admin, address);
+        users.get(address).apply(warnings);
+    }
+
+    private boolean isUnused(String topic) {
+        return admin.topics().findRoute(topic).isEmpty()
+                || admin.topics().stats(topic).offsetTable().values().stream()
+                        .allMatch(it -> it.maxOffset() == 0);
+    }
+
+    /** A set that lacks the group takes the omitted settings from one that has it. */
+    private void plan(Declarations.Entry<SubscriptionGroupConfig> group) {
+        String name = group.name();
+        Optional<SubscriptionGroupConfig> elsewhere =
+                sets.stream()
+                        .flatMap(it -> Stream.ofNullable(it.contents().groups().get(name)))
+                        .findFirst();
+        for (ReplicaSet set : sets) {
+            var old =
+                    set.contents()
+                            .groups()
+                            .getOrDefault(
+                                    name, elsewhere.orElse(SubscriptionGroupConfig.named(name)));
+            SubscriptionGroupConfig wanted = group.over(old);
+            if (elsewhere.isPresent() && wanted.retryQueueNums() < old.retryQueueNums()) {
+                tables.note(
+                        "group '"
+                                + name
+                                + "' keeps its retry queues; when they are consumed, use 'mqadmin updateSubGroup'");
+                wanted = wanted.toBuilder().retryQueueNums(old.retryQueueNums()).build();
+            }
+            tables.put(set.address(), wanted);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.apogeemq.admin.metadata;
+
+import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.error.MqException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A file has mistakes. The message has a line for each. */
+final class InvalidFile extends MqException {
+    private static final long serialVersionUID = 1L;
+
+    private final transient List<Mistake> mistakes;
+
+    InvalidFile(Path file, List<Mistake> mistakes) {
+        super(
+                ErrorCategory.CALLER,
+                mistakes.stream()
+                        .map(it -> file + ":" + it.line() + ": " + it.problem())
+                        .collect(Collectors.joining("\n")));
+        this.mistakes = mistakes;
+    }
+
+    List<Mistake> mistakes() {
+        return mistakes;
+    }
+}

@@ -1,0 +1,104 @@
+package io.apogeemq.admin.metadata;
+
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.doctor.ClusterSurvey;
+import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.operation.Placement;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.RetentionKeys;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.topic.TopicConfig;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What the master of a replica set has and allows. Immutable.
+ *
+ * @param plans the command that is under way, by topic
+ * @param isOpen whether it takes new topics
+ */
+record ReplicaSet(
+        String name,
+        String address,
+        Metadata contents,
+        Set<String> reservedTopics,
+        Map<String, String> plans,
+        boolean isOpen,
+        Duration fileReservedTime,
+        boolean hasArchive) {
+
+    /**
+     * Asks every master of a cluster. Fails if a set has none, because it may hold a topic that seems to be new.
+     *
+     * @param expected if there are any, other sets without a member count as retired
+     */
+    static List<ReplicaSet> allOf(
+            AdminClient admin, Optional<String> clusterName, Set<String> expected) {
+        String cluster = clusterName.orElseGet(() -> onlyCluster(admin));
+        List<BrokerNode> brokers = admin.cluster().brokers(cluster);
+        Set<String> missing =
+                new TreeSet<>(
+                        expected.isEmpty()
+                                ? new ClusterSurvey(admin, new Fanout())
+                                        .topology()
+                                        .replicaSets(cluster)
+                                : expected);
+        brokers.forEach(it -> missing.add(it.brokerName()));
+        List<BrokerNode> masters = brokers.stream().filter(BrokerNode::isMaster).toList();
+        masters.forEach(it -> missing.remove(it.brokerName()));
+        if (!missing.isEmpty()) {
+            throw new MqException(
+                    ErrorCategory.BUSY,
+                    missing
+                            + " has no master; try again when it has one. If it is gone for good, name the other replica sets with --brokers");
+        }
+        return masters.stream().map(it -> of(admin, it.brokerName(), it.address())).toList();
+    }
+
+    private static String onlyCluster(AdminClient admin) {
+        List<String> clusters =
+                admin.cluster().brokers().stream().map(BrokerNode::cluster).distinct().toList();
+        if (clusters.isEmpty()) {
+            throw new MqException(
+                    ErrorCategory.BUSY,
+                    "no broker has registered yet; --wait SECONDS waits for them");
+        }
+        if (clusters.size() > 1) {
+            throw new UsageProblem("there are the clusters " + clusters + "; choose one with -c");
+        }
+        return clusters.get(0);
+    }
+
+    static ReplicaSet of(AdminClient admin, String name, String address) {
+        Map<String, String> config = admin.cluster().brokerConfig(address);
+        Map<String, String> plans = new HashMap<>();
+        Metadata.plans(admin, address).forEach(it -> plans.put(it.topic(), it.command()));
+        return new ReplicaSet(
+                name,
+                address,
+                Metadata.asItIs(admin, address),
+                admin.cluster().contents(address).systemTopics(),
+                Map.copyOf(plans),
+                Placement.takesTopics(admin, address),
+                fileReservedTime(config),
+                !config.getOrDefault("archiveLocation", "").isEmpty());
+    }
+
+    private static Duration fileReservedTime(Map<String, String> config) {
+        List<String> words = List.of("fileReservedTime=" + config.get("fileReservedTime"));
+        return RetentionKeys.read(BrokerConfigKeys.SCHEMA.resolver().words(words).resolve())
+                .fileReservedTime();
+    }
+
+    Optional<TopicConfig> topic(String topic) {
+        return Optional.ofNullable(contents.topics().get(topic));
+    }
+}

@@ -1,0 +1,61 @@
+package io.apogeemq.admin.operation;
+
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.topic.Deduplication;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicType;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+
+/** Chooses the replica sets of a new topic. Threads: stateless. */
+public final class Placement {
+    private Placement() {}
+
+    /** Order, channels and de-duplication hold within one replica set only. */
+    public static boolean needsOneSet(TopicConfig topic) {
+        return topic.order()
+                || topic.type() == TopicType.FIFO
+                || topic.type() == TopicType.LITE
+                || Deduplication.of(topic).isPresent();
+    }
+
+    /**
+     * At most {@code count} of the sets. The topic's name alone decides, and not the load, so that two tools that create it at once choose alike.
+     */
+    public static List<String> choose(String topic, Collection<String> sets, int count) {
+        return sets.stream()
+                .sorted(Comparator.comparing(set -> rank(topic, set)))
+                .limit(count)
+                .toList();
+    }
+
+    private static UUID rank(String topic, String set) {
+        return UUID.nameUUIDFromBytes((topic + '@' + set).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Whether a master is neither drained nor closed. One that does not tell this user counts as open. */
+    public static boolean takesTopics(AdminClient admin, String address) {
+        try {
+            int perm =
+                    Integer.parseInt(
+                            admin.cluster()
+                                    .brokerConfig(address)
+                                    .getOrDefault("brokerPermission", "6"));
+            return QueuePermission.isReadable(perm)
+                    && QueuePermission.isWritable(perm)
+                    && admin.growth().plan(address, GrowthPlan.WHOLE_BROKER).isEmpty();
+        } catch (BrokerRefusedException e) {
+            if (e.isUnsupported() || e.code() == ResponseCode.NO_PERMISSION) {
+                return true;
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,298 @@
+package io.apogeemq.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.admin.operation.Placement;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.topic.Retention;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.e2e.Deadline;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ApplyTest {
+    @TempDir static Path home;
+    private static TwoBrokers cluster;
+    private static AdminClient admin;
+
+    @TempDir Path folder;
+
+    @BeforeAll
+    static void start() {
+        cluster = new TwoBrokers(home);
+        admin = AdminClient.connect(cluster.nameServer());
+    }
+
+    @AfterAll
+    static void stop() {
+        admin.close();
+        cluster.close();
+    }
+
+    @Test
+    void createsOnceAndKeepsWhatTheFileOmits() throws IOException {
+        String apply =
+                apply(
+                        """
+                topics:
+                  no: &usual {queues: 2, retention: 2h}
+                  007: {<<: *usual, message.type: FIFO}
+                  shop%paid: {dedup.window: 1m}
+                  chat: {message.type: LITE}
+                  null: {order: true}
+                groups:
+                  billing: {retryMaxTimes: 5, consumeModes: {no: POP}}
+                """);
+        cluster.assertPrints("dry run, nothing was changed; changes: 10", apply + " --dryRun");
+        assertEquals(List.of(), queues("no"));
+        assertEquals(10, cluster.json(apply).arrayOrEmpty("changes").size());
+        cluster.assertPrints("nothing to change", apply);
+        assertEquals(List.of(2), queues("007"));
+        List.of("shop%paid", "chat", "null").forEach(it -> assertEquals(List.of(8), queues(it)));
+        assertTrue(admin.topics().orderOf("null").endsWith(":8"));
+
+        cluster.assertPrints(
+                "nothing to change",
+                apply("{topics: {no: {retention: 120m}}, groups: {billing: }}"));
+        cluster.assertPrints("queues: 2 -> 3", apply("topics: {no: {queues: 3}}"));
+        assertEquals(List.of(3, 3), queues("no"));
+        assertEquals(Map.of("retention", "2h"), copies("no").get(0).attributes());
+    }
+
+    @Test
+    void namesEveryMistakeBeforeItChangesAnything() throws IOException {
+        cluster.done(apply("topics: {plain: }"));
+        CommandLineRun run =
+                cluster.run(
+                        apply(
+                                        """
+                topics:
+                  good:
+                  typo: {queus: 2}
+                  good: {}
+                  long: {retention: 400d}
+                  pair: {dedup.window: 1m, queue.type: BatchCQ}
+                  plain: {queue.type: BatchCQ}
+                  broker-a:
+                  loop: &loop {<<: *loop}
+                groups: {g: {retryMaxTimes: many}}
+                users:
+                  a: {password:hush}
+                  b: {passwordEnv: hush}
+                  c: {passwordFile: hush}
+                """)
+                                + " --output json --wait 600 --verbose");
+
+        assertEquals(1, run.exitCode());
+        assertTrue(
+                run.err().contains("shop.yaml:3: unknown key; did you mean 'queues'?"), run::err);
+        assertEquals(
+                List.of(3, 4, 5, 6, 7, 8, 9, 10, 12, 12, 13, 14),
+                CommandLineRun.json(run)
+                        .arrayOrEmpty("mistakes")
+                        .toObjects(it -> it.requireInt("line")),
+                run::err);
+        assertFalse(run.toString().contains("hush"), run::toString);
+        assertEquals(List.of(), queues("good"));
+    }
+
+    @Test
+    void namesTheCommandForWhatCouldLoseMessagesOrOrder() throws IOException {
+        cluster.done(apply("topics: {kept: {queues: 4}, keyed: {queues: 2, message.type: FIFO}}"));
+        CommandLineRun run =
+                cluster.run(
+                        apply("topics: {kept: {queues: 2, retention: 1h}, keyed: {queues: 4}}"));
+
+        assertTrue(run.out().contains("nothing to change; differences that stay"), run::toString);
+        assertTrue(run.err().contains("topicExpand -t keyed -q 4 --keepOrder"), run::err);
+        run.errLines().stream()
+                .filter(it -> it.contains("retention"))
+                .forEach(it -> cluster.done(it.replaceFirst(".*'mqadmin (.*)'", "$1")));
+        assertEquals(List.of(4, 4), queues("kept"));
+        cluster.assertPrints("nothing to change", apply("topics: {kept: {retention: 1h}}"));
+    }
+
+    @Test
+    void leavesATopicWhereItIsAndCompletesOnlyAnUnusedOne() throws IOException {
+        String other = Placement.choose("moved", List.of("broker-a", "broker-b"), 2).get(1);
+        for (String topic : List.of("moved -a +message.type=FIFO", "half", "used")) {
+            cluster.done("updateTopic -b " + cluster.address(other) + " -t " + topic);
+        }
+        cluster.done("sendMessage -t used -p hello");
+
+        cluster.assertFails(
+                0,
+                "topicExpand -t used -b",
+                apply("topics: {moved: {message.type: FIFO}, half: , used: }"));
+        assertEquals(List.of(8), queues("moved"));
+        assertEquals(List.of(8), queues("used"));
+        assertEquals(List.of(8, 8), queues("half"));
+    }
+
+    @Test
+    void waitsForALateSetAvoidsAClosedOneAndStopsAtOneThatIsDown() throws IOException {
+        try (var first = CommandServer.start(folder.resolve("a"))) {
+            Function<String, CommandLineRun> run =
+                    line -> CommandLineRun.at(first, line.split(" "));
+            String early = apply("topics: {early: }") + " --brokers broker-a,broker-b";
+            assertEquals(1, run.apply(early).exitCode());
+            var waiting = CompletableFuture.supplyAsync(() -> run.apply(early + " --wait 60"));
+            try (var second =
+                            CommandServer.startSecond(
+                                    first, folder.resolve("b"), Optional.empty());
+                    var client = AdminClient.connect(second.nameServerAddress())) {
+                assertTrue(waiting.join().out().contains("changes: 2"), waiting.join()::toString);
+                client.cluster()
+                        .updateBrokerConfig(
+                                client.cluster().master("broker-b").address(),
+                                Map.of("brokerPermission", "4"));
+                assertTrue(run.apply(apply("topics: {later: }")).out().contains("changes: 1"));
+            }
+            Deadline.await(
+                    () -> !run.apply("clusterList").out().contains("broker-b"),
+                    () -> "broker-b is still listed");
+
+            String last = apply("topics: {last: {message.type: FIFO}}");
+            assertTrue(run.apply(last).err().contains("[broker-b] has no master"));
+            assertTrue(run.apply(last + " --brokers broker-a").out().contains("changes: 1"));
+        }
+    }
+
+    @Test
+    void setsPasswordsAndRulesOnlyIfTheyDiffer() throws IOException {
+        try (var broker = new GuardedBroker(folder.resolve("a"))) {
+            Files.writeString(folder.resolve("secret"), "hush-first\n");
+            String apply =
+                    apply(
+                            """
+                    topics: {orders: }
+                    users:
+                      shop:
+                        passwordFile: secret
+                        rules: [{resource: "Topic:orders", actions: [Pub, Get], sourceIps: 127.0.0.0/8}]
+                      former: {passwordFile: secret, enabled: false}
+                    """);
+            assertFalse(broker.done(apply).contains("hush"));
+            assertTrue(broker.canSend("shop", "hush-first"));
+            assertEquals("nothing to change", broker.done(apply).strip());
+            assertTrue(
+                    broker.runAs("shop", "hush-first", apply).err().contains("signed as 'shop'"));
+            broker.done("exportMetadata -c DefaultCluster --yaml -f " + folder);
+            assertEquals(
+                    "nothing to change",
+                    broker.done("apply -f " + folder.resolve("metadata.yaml")).strip());
+
+            Files.writeString(folder.resolve("secret"), "hush-second");
+            assertTrue(broker.done(apply + " --dryRun").contains("new password"));
+            assertTrue(broker.canSend("shop", "hush-first"));
+            broker.done(apply);
+            assertFalse(broker.canSend("shop", "hush-first"));
+            assertTrue(broker.canSend("shop", "hush-second"));
+
+            assertTrue(
+                    broker.run(apply("users: {operator: {enabled: false}}"))
+                            .err()
+                            .contains("lock out"));
+            broker.done(
+                    apply(
+                            "users: {operator: {passwordFile: secret}, next: {passwordFile: secret}}"));
+            assertTrue(broker.canSend("operator", "hush-second"));
+        }
+    }
+
+    @Test
+    void anyFilesSettleAtOnceNeverShrinkAndAreRebuiltFromTheExport() throws IOException {
+        long seed = Long.getLong("seed", System.nanoTime());
+        System.out.println("ApplyTest -Dseed=" + seed);
+        Random random = new Random(seed);
+        for (int round = 0; round < 20; round++) {
+            String name = "any" + random.nextInt(6);
+            String topic =
+                    some(
+                            random,
+                            "queues: #",
+                            "retention: #h",
+                            "dedup.window: #m",
+                            "message.type: FIFO",
+                            "replicaSets: #",
+                            "quota.bytesPerSecond: #MiB");
+            String group =
+                    some(
+                            random,
+                            "retryMaxTimes: #",
+                            "retryQueueNums: #",
+                            "order: key",
+                            "retryPolicy: "
+                                    + (random.nextBoolean() ? "#ms #m" : "exponential #s #h #"),
+                            "consumeModes: {" + name + ": POP}");
+            String apply =
+                    apply("topics: {%s: {%s}}\ngroups: {%1$s: {%s}}".formatted(name, topic, group));
+            List<TopicConfig> before = copies(name);
+
+            var rival = CompletableFuture.runAsync(() -> cluster.assertFails(0, "", apply));
+            cluster.assertFails(0, "", apply);
+            rival.join();
+
+            CommandLineRun again = cluster.run(apply);
+            assertTrue(again.out().contains("nothing to change"), "seed " + seed + again);
+            List<TopicConfig> after = copies(name);
+            if (!before.isEmpty()) {
+                assertTrue(after.get(0).readQueueNums() >= before.get(0).readQueueNums());
+                assertTrue(keptHours(after.get(0)) >= keptHours(before.get(0)));
+            } else if (!topic.contains("replicaSets")) {
+                assertEquals(topic.matches(".*(FIFO|dedup).*") ? 1 : 2, after.size(), topic);
+            }
+        }
+        String export = "exportMetadata -c DefaultCluster --yaml -f " + folder;
+        Path file = folder.resolve("metadata.yaml");
+        cluster.done(export);
+        String exported = Files.readString(file);
+        assertEquals("nothing to change", cluster.done("apply -f " + file).strip());
+        try (var empty = new TwoBrokers(folder)) {
+            empty.done("apply -f " + file);
+            empty.done(export);
+            assertEquals(exported, Files.readString(file));
+        }
+    }
+
+    private static String some(Random random, String... members) {
+        return Stream.of(members)
+                .filter(it -> random.nextInt(5) < 2)
+                .map(it -> it.replace("#", Integer.toString(1 + random.nextInt(4))))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static long keptHours(TopicConfig topic) {
+        return Retention.of(topic).map(Duration::toHours).orElse(Long.MAX_VALUE);
+    }
+
+    private String apply(String text) throws IOException {
+        return "apply -f " + Files.writeString(folder.resolve("shop.yaml"), text);
+    }
+
+    private static List<Integer> queues(String topic) {
+        return copies(topic).stream().map(TopicConfig::writeQueueNums).toList();
+    }
+
+    private static List<TopicConfig> copies(String topic) {
+        return admin.cluster().masters().stream()
+                .flatMap(it -> admin.cluster().contents(it.address()).topic(topic).stream())
+                .toList();
+    }
+}

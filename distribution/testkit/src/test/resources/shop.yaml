@@ -1,0 +1,4 @@
+topics:
+  orders: {queues: 3}
+groups:
+  billing: {retryMaxTimes: 5}
