@@ -7,27 +7,20 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The default address that a broker advertises: the first private IPv4 address of an active
- * interface, else any other than loopback, else loopback. Container bridges come last, since only
- * their own containers reach them.
+ * interface, else any other than loopback, else an IPv6 address, else loopback. Container bridges come
+ * last, since only their own containers reach them.
  */
 public final class HostAddresses {
+    public static final String LOOPBACK = "127.0.0.1";
+
     private HostAddresses() {}
 
     /** The address to advertise. */
     public static String advertised() {
-        List<InetAddress> candidates = candidates();
-        for (InetAddress address : candidates) {
-            if (address.isSiteLocalAddress()) {
-                return address.getHostAddress();
-            }
-        }
-        return candidates.isEmpty() ? "127.0.0.1" : candidates.get(0).getHostAddress();
-    }
-
-    private static List<InetAddress> candidates() {
         List<InetAddress> own = new ArrayList<>();
         List<InetAddress> bridged = new ArrayList<>();
         try {
@@ -40,16 +33,35 @@ public final class HostAddresses {
                 Enumeration<InetAddress> addresses = each.getInetAddresses();
                 while (addresses.hasMoreElements()) {
                     InetAddress address = addresses.nextElement();
-                    if (address instanceof Inet4Address && !address.isLinkLocalAddress()) {
+                    if (!address.isLinkLocalAddress()) {
                         (isBridge(each.getName()) ? bridged : own).add(address);
                     }
                 }
             }
         } catch (SocketException e) {
-            return List.of(); // no interfaces are known: only loopback is certain
+            return LOOPBACK; // no interfaces are known: only loopback is certain
         }
-        own.addAll(bridged);
-        return own;
+        return choose(own, bridged);
+    }
+
+    static String choose(List<InetAddress> own, List<InetAddress> bridged) {
+        List<InetAddress> ipv4 =
+                Stream.concat(own.stream(), bridged.stream())
+                        .filter(Inet4Address.class::isInstance)
+                        .toList();
+        boolean hasOnlyIpv6 = !own.isEmpty() && own.stream().noneMatch(ipv4::contains);
+        List<InetAddress> candidates = hasOnlyIpv6 ? own : ipv4;
+        return candidates.stream()
+                .filter(InetAddress::isSiteLocalAddress)
+                .findFirst()
+                .or(() -> candidates.stream().findFirst())
+                .map(HostAddresses::withoutScope)
+                .orElse(LOOPBACK);
+    }
+
+    /** The name of an interface means nothing on another machine. */
+    private static String withoutScope(InetAddress address) {
+        return address.getHostAddress().replaceFirst("%.*", "");
     }
 
     private static boolean isBridge(String interfaceName) {

@@ -1,6 +1,7 @@
 package io.apogeemq.server;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.HostAddresses;
 import io.apogeemq.broker.config.PeerSettings;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigValues;
@@ -47,6 +48,12 @@ final class StartWarnings {
     void checkBroker(ConfigValues values) {
         check(values);
         PeerSettings.warnings(values).forEach(this::add);
+        if (values.text(BrokerConfigKeys.BROKER_IP1).isEmpty()
+                && HostAddresses.advertised().equals(HostAddresses.LOOPBACK)) {
+            // Only in the log: it is as it should be on a laptop without a network.
+            log.warn(
+                    "no address was found, so only clients on this machine reach the broker; set brokerIP1");
+        }
         for (Path home : homes) {
             Path store = home.resolve("store");
             boolean hasData =
