@@ -124,6 +124,12 @@ final class StoreParts {
         }
     }
 
+    /** The stores of a process divide it, by a power of two so that it stays aligned. */
+    private static int preallocateBytes(StoreConfig config, StoreFiles files) {
+        int parts = Integer.highestOneBit(2 * files.neighbours().stores() - 1);
+        return Math.max(1, config.preallocateBytes() / parts);
+    }
+
     private static StoreOpener.Config toOpen(StoreConfig config) {
         return new StoreOpener.Config(
                 config.commitLogFileBytes(),
@@ -166,7 +172,7 @@ final class StoreParts {
                                 config.commitLogFileBytes(),
                                 config.maxMessageBytes(),
                                 config.maxMessageBytes() + StoreConfig.MAX_RECORD_OVERHEAD_BYTES,
-                                config.preallocateBytes(),
+                                preallocateBytes(config, files),
                                 config.flush().isSync(),
                                 config.appendPropertyCrc()),
                         opened.segments(),

@@ -49,7 +49,7 @@ final class ArchiveWriter {
     private static final long DAMAGE_MILLIS = Duration.ofMinutes(2).toMillis();
 
     /** An object, which may get twice as large as wanted, takes at most an eighth of the heap. */
-    private static final long MAX_OBJECT_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    private static final int OBJECTS_IN_HEAP = 16;
 
     private static final class Upload {
         final String folder;
@@ -156,7 +156,9 @@ final class ArchiveWriter {
     }
 
     private long objectBytes() {
-        return Math.min(MAX_OBJECT_BYTES, host.live().values().bytes(ArchiveKeys.OBJECT_SIZE));
+        return Math.min(
+                host.machine().heapBytes() / OBJECTS_IN_HEAP,
+                host.live().values().bytes(ArchiveKeys.OBJECT_SIZE));
     }
 
     /** One object for each topic that is due; a topic that fails holds up no other. */

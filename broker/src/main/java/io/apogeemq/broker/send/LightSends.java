@@ -42,9 +42,10 @@ final class LightSends {
     private final LightQueueStore queues;
     private final TopicConfigs topics;
     private final LiveConfig live;
-    private final long roomInHeap = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_QUEUE;
+    private final long roomInHeap;
 
     LightSends(Core core) {
+        this.roomInHeap = core.host().machine().heapBytes() / HEAP_BYTES_PER_QUEUE;
         this.queues = core.host().store().lightQueues();
         this.topics = core.topics().configs();
         this.live = core.host().live();

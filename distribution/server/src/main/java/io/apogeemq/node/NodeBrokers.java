@@ -4,9 +4,15 @@ import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.Health;
+import io.apogeemq.store.file.Neighbours;
 import io.apogeemq.store.file.StoreFiles;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +46,19 @@ public final class NodeBrokers implements AutoCloseable {
 
     /** Returns at once, since a recovery may take minutes. */
     public void start() {
-        started = sideBySide(configs.keySet(), "start", name -> start(name, StoreFiles.onDisk()));
+        Map<String, Optional<FileStore>> disks = new HashMap<>();
+        configs.forEach((name, config) -> disks.put(name, diskOf(config.store().commitLogDir())));
+        Map<String, StoreFiles> files = Neighbours.share(StoreFiles.onDisk(), disks);
+        started = sideBySide(configs.keySet(), "start", name -> start(name, files.get(name)));
+    }
+
+    /** A store's folder may be a disk of its own, or not exist yet. */
+    private static Optional<FileStore> diskOf(Path path) {
+        try {
+            return Optional.of(Files.getFileStore(path));
+        } catch (IOException missing) {
+            return Optional.ofNullable(path.getParent()).flatMap(NodeBrokers::diskOf);
+        }
     }
 
     private void start(String name, StoreFiles files) {

@@ -64,6 +64,11 @@ public abstract class ForwardingFiles implements StoreFiles {
     }
 
     @Override
+    public Neighbours neighbours() {
+        return files.neighbours();
+    }
+
+    @Override
     public String bootId() {
         return files.bootId();
     }

@@ -108,6 +108,11 @@ public interface StoreFiles extends DurableFiles {
         delete(directory);
     }
 
+    /** The other stores that use this file system in this process. */
+    default Neighbours neighbours() {
+        return Neighbours.none();
+    }
+
     /** Free bytes on the disk of a path, for this process. */
     long usableBytes(Path path) throws IOException;
 

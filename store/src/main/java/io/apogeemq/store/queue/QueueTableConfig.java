@@ -34,6 +34,12 @@ public record QueueTableConfig(
                 Duration.ofSeconds(1));
     }
 
+    /** For one of several stores in a heap. */
+    public QueueTableConfig dividedAmong(int stores) {
+        return new QueueTableConfig(
+                fileBytes, openFiles, mostTailBytes / stores, busyForce, idleForce, lastForce);
+    }
+
     long busyForceNanos() {
         return busyForce.toNanos();
     }

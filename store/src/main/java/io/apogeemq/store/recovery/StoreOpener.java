@@ -458,8 +458,8 @@ public final class StoreOpener {
                 new ConsumeQueueTable(
                         files,
                         layout,
-                        QueueTableConfig.of(
-                                config.consumeQueueFileBytes(), config.openQueueFiles()),
+                        QueueTableConfig.of(config.consumeQueueFileBytes(), config.openQueueFiles())
+                                .dividedAmong(files.neighbours().stores()),
                         deletedTopics,
                         before.registered(),
                         log,

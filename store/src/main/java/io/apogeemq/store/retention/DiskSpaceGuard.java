@@ -2,6 +2,7 @@ package io.apogeemq.store.retention;
 
 import io.apogeemq.store.append.RefusalReason;
 import io.apogeemq.store.append.WriteGate;
+import io.apogeemq.store.file.Neighbours;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.IOException;
@@ -45,6 +46,10 @@ public final class DiskSpaceGuard {
         this.layout = layout;
         this.gate = gate;
         this.reserve = new SpaceReserve(files, layout.reserveFile());
+    }
+
+    Neighbours neighbours() {
+        return files.neighbours();
     }
 
     /** Current usage of the log's disk. */

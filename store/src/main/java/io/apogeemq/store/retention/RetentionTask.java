@@ -10,6 +10,7 @@ import io.apogeemq.store.commitlog.RecordProbe;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.dispatch.DerivedStore;
 import io.apogeemq.store.file.MappedFile;
+import io.apogeemq.store.file.Neighbours;
 import io.apogeemq.store.queue.ConsumeQueue;
 import io.apogeemq.store.time.TimeSteps;
 import java.io.IOException;
@@ -45,7 +46,7 @@ public final class RetentionTask implements AutoCloseable {
     /** A request lasts for this many rounds. */
     private static final int ROUNDS_PER_REQUEST = 20;
 
-    /** Interval of checks while messages are refused. */
+    /** Interval of checks while messages are refused, or several stores take turns to delete. */
     private static final Duration REFUSING_INTERVAL = Duration.ofSeconds(1);
 
     /** Interval of checks while waiting messages are carried out of the oldest files. */
@@ -60,6 +61,7 @@ public final class RetentionTask implements AutoCloseable {
     private final CommitLog commitLog;
     private final List<DerivedStore> derived;
     private final DiskSpaceGuard guard;
+    private final Neighbours neighbours;
     private final LongSupplier notNeededBelow;
     private final LogHolds holds;
     private final DeadLetterRetention deadLetters;
@@ -123,6 +125,7 @@ public final class RetentionTask implements AutoCloseable {
         this.commitLog = commitLog;
         this.derived = List.copyOf(derived);
         this.guard = guard;
+        this.neighbours = guard.neighbours();
         this.notNeededBelow = notNeededBelow;
         this.holds = holds;
         this.deadLetters = deadLetters;
@@ -315,7 +318,8 @@ public final class RetentionTask implements AutoCloseable {
     }
 
     private Duration interval(RetentionConfig now) {
-        Duration most = guard.isRefusing() ? REFUSING_INTERVAL : now.interval();
+        boolean takesTurns = neighbours.shareTheDisk() && room != DiskRoom.AMPLE;
+        Duration most = guard.isRefusing() || takesTurns ? REFUSING_INTERVAL : now.interval();
         boolean waits = waitsForHolders || (check != null && !isChecked());
         return Collections.min(List.of(now.interval(), waits ? CARRYING_INTERVAL : most));
     }
@@ -373,8 +377,7 @@ public final class RetentionTask implements AutoCloseable {
         lookAtLogEnd =
                 commitLog.writtenOffset()
                         + Math.max(LEAST_GROWTH_BYTES, logDisk.usableBytes() / 16);
-        stillMapped.removeIf(file -> !file.isMapped());
-        long promised = stillMapped.stream().mapToLong(MappedFile::fileBytes).sum();
+        long promised = freeingBytes();
         boolean isOneDisk = logDisk.isSameDiskAs(rootDisk);
         long millis = clock.millis();
         grace.keepUp();
@@ -396,6 +399,8 @@ public final class RetentionTask implements AutoCloseable {
                         replicasFrom.getAsLong(),
                         isRequested);
         List<RetentionPlan.LogFile> oldest = oldestFiles(now, situation.notNeededBelow(), millis);
+        neighbours.publishOldest(
+                oldest.isEmpty() ? Neighbours.NO_FILE : oldest.get(0).lastStoreTimestamp());
         long followed = masterLogStart;
         List<RetentionPlan.Removal> due =
                 followed == LEADS
@@ -412,7 +417,9 @@ public final class RetentionTask implements AutoCloseable {
                         .toList();
         List<RetentionPlan.Removal> free =
                 notHeld(
-                        keepsUnexpired.getAsBoolean() ? harmless : due,
+                        keepsUnexpired.getAsBoolean() || othersGoFirst(situation, now)
+                                ? harmless
+                                : due,
                         situation.fullest() > now.cleanRatio(),
                         logDisk);
         room =
@@ -422,6 +429,20 @@ public final class RetentionTask implements AutoCloseable {
                         !harmless.isEmpty() && !free.isEmpty(),
                         now);
         return free;
+    }
+
+    /** The space of deleted files that readers still hold, in any store on this disk. */
+    private long freeingBytes() {
+        stillMapped.removeIf(file -> !file.isMapped());
+        long own = stillMapped.stream().mapToLong(MappedFile::fileBytes).sum();
+        neighbours.publishFreeing(own);
+        return own + neighbours.freeingBytes();
+    }
+
+    private boolean othersGoFirst(RetentionPlan.Situation situation, RetentionConfig now) {
+        double halfway = (now.forceRatio() + now.refuseRatio()) / 2;
+        return neighbours.goFirst(
+                guard.isRefusing() || situation.fullest() > halfway, clock.nanoTime());
     }
 
     /** The part of a plan that no waiting message holds; if that is none, tells the holders. */
@@ -530,5 +551,6 @@ public final class RetentionTask implements AutoCloseable {
     @Override
     public void close() {
         loop.close();
+        neighbours.publishFreeing(0);
     }
 }

@@ -33,16 +33,15 @@ public final class ArchiveReadFeature implements ArchivedQueues {
     private static final int READ_THREADS = 16;
     private static final int SEARCH_THREADS = 8;
     private static final int QUEUED = 4 * Fetches.QUEUED_PER_TENANT;
-    private static final long HEAP = Runtime.getRuntime().maxMemory();
-    private static final long CACHE_BYTES = Math.min(128 << 20, HEAP / 8);
-    private static final long INDEX_BYTES = Math.min(32 << 20, HEAP / 32);
+    private static final long MAX_CACHE_BYTES = 128 << 20;
+    private static final long MAX_INDEX_BYTES = 32 << 20;
     private static final Duration IDLE_TIME = Duration.ofSeconds(30);
 
     private final ArchiveFeature archive;
     private final MessageStore store;
     private final TopicConfigs topics;
     private final boolean isMaster;
-    private final RunCache cache = new RunCache(CACHE_BYTES);
+    private final RunCache cache;
     private final RunLoader loader;
     private final BlockReader records;
     private final Fetches searches;
@@ -58,7 +57,9 @@ public final class ArchiveReadFeature implements ArchivedQueues {
         this.records = new BlockReader(host.clock());
         this.searches = fetches(host, "archive-search", SEARCH_THREADS);
         var reads = fetches(host, "archive-read", READ_THREADS);
-        var indexes = new ChainIndexes(archive.reader(), INDEX_BYTES);
+        long heap = host.machine().heapBytes();
+        this.cache = new RunCache(Math.min(MAX_CACHE_BYTES, heap / 8));
+        var indexes = new ChainIndexes(archive.reader(), Math.min(MAX_INDEX_BYTES, heap / 32));
         this.loader = new RunLoader(archive.reader(), indexes, cache, reads, host.clock());
         this.search =
                 new ArchiveSearch(archive.reader(), indexes, cache, loader, records, searches);

@@ -1,0 +1,83 @@
+package io.apogeemq.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.broker.BrokerConfig;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.MetricsKeys;
+import io.apogeemq.monitoring.MonitoringPort;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.server.Health;
+import io.apogeemq.remoting.tls.TlsSettings;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeBrokersTest {
+    @TempDir Path folder;
+
+    private BrokerConfig broker(String name) {
+        List<String> settings =
+                List.of(
+                        "brokerName=" + name,
+                        "brokerIP1=127.0.0.1",
+                        "bindAddress=127.0.0.1",
+                        "listenPort=0",
+                        "mappedFileSizeCommitLog=8m",
+                        "diskSpaceReserve=0");
+        return BrokerConfig.of(
+                BrokerConfigKeys.SCHEMA.resolver().words(settings).resolve(),
+                Optional.empty(),
+                folder.resolve(name));
+    }
+
+    @Test
+    void reportsABrokerThatIsDownAndEachSeriesOfTheOthersOnce() throws IOException {
+        Files.writeString(folder.resolve("b"), "no folder");
+        try (var loops = new EventLoops("io", 1, EventLoops.Transport.AUTO, TlsSettings.DEFAULT);
+                var port = new MonitoringPort(loops, "starting");
+                var brokers =
+                        new NodeBrokers(
+                                List.of(broker("a"), broker("b"), broker("c")),
+                                Machine.of(loops))) {
+            port.open(broker("a").values(), MetricsKeys.PORT, 0);
+            port.join(brokers::collectMetrics);
+
+            brokers.start();
+
+            assertEquals(1, brokers.awaitStart().size());
+            Health health = brokers.health().orElseThrow();
+            assertTrue(
+                    health.isAlive()
+                            && !health.isReady()
+                            && health.reason().startsWith("b is down"),
+                    health.toString());
+            assertEquals(Set.of("b"), loops.watch().lastingProblems().keySet());
+            List<String> series = series(port);
+            assertEquals(series.stream().distinct().toList(), series);
+            assertEquals(
+                    2,
+                    series.stream().filter(it -> it.startsWith("apogee_broker_master{")).count());
+        }
+    }
+
+    private static List<String> series(MonitoringPort port) throws IOException {
+        try (InputStream in =
+                URI.create(port.url().orElseThrow() + "/metrics").toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(line -> line.substring(0, line.lastIndexOf(' ')))
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.apogeemq.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.file.Neighbours;
+import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.flush.FlushConfig;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A quiet master and a busy replica on one disk. The replica has the older files. */
+class SharedDiskTest {
+    private static final long DISK_BYTES = 1L << 30;
+
+    @TempDir Path root;
+    private final ManualClock clock = new ManualClock();
+    private final SmallDisk disk = new SmallDisk();
+    private final List<HandLoops> loops = new ArrayList<>();
+    private MessageStore busy;
+    private MessageStore quiet;
+
+    private void open(Map<String, Integer> disks) {
+        disk.totalBytes = DISK_BYTES;
+        disk.usableBytes.set(DISK_BYTES);
+        Map<String, StoreFiles> files = Neighbours.share(disk, disks);
+        busy = filled("busy", files);
+        busy.retention().followMaster(0);
+        quiet = filled("quiet", files);
+    }
+
+    private MessageStore filled(String name, Map<String, StoreFiles> files) {
+        StoreConfig config =
+                StoreFixture.config(root.resolve(name)).toBuilder()
+                        .retention(StoreFixture.retention(0.85, Duration.ofDays(3)))
+                        .flush(FlushConfig.sync())
+                        .build();
+        var own = new HandLoops("retention", "checkpoint");
+        loops.add(own);
+        MessageStore store =
+                MessageStore.open(config, ArrivalListener.NONE, clock, files.get(name), own)
+                        .start();
+        for (int i = 0; i < 30; i++) {
+            StoreFixture.append(store, "t", 0, "p".repeat(10_000));
+        }
+        StoreFixture.awaitDispatched(store);
+        clock.advance(Duration.ofHours(1));
+        own.run("checkpoint");
+        return store;
+    }
+
+    @AfterEach
+    void close() {
+        busy.close();
+        quiet.close();
+    }
+
+    private void roundsAt(int percentUsed, int rounds) {
+        disk.usableBytes.set(DISK_BYTES / 100 * (100 - percentUsed));
+        for (int i = 0; i < rounds; i++) {
+            clock.advance(Duration.ofSeconds(10));
+            loops.forEach(it -> it.run("retention"));
+        }
+    }
+
+    @Test
+    void deletesNothingUntilTheOlderFilesOfAnotherStoreAreGone() {
+        open(Map.of("busy", 1, "quiet", 1));
+
+        roundsAt(86, 10);
+        assertEquals(0, quiet.offsets().min());
+
+        busy.retention().followMaster(busy.offsets().max());
+        roundsAt(86, 2);
+        assertTrue(busy.offsets().min() > 0);
+        assertTrue(quiet.offsets().min() > 0);
+    }
+
+    @Test
+    void passesOverAFileThatStaysBeforeMessagesAreRefused() {
+        open(Map.of("busy", 1, "quiet", 1));
+
+        roundsAt(95, 3);
+        assertEquals(0, quiet.offsets().min());
+
+        roundsAt(95, 1);
+        assertTrue(quiet.offsets().min() > 0);
+        assertEquals(0, busy.offsets().min());
+    }
+
+    @Test
+    void doesNotWaitForAStoreOnAnotherDisk() {
+        open(Map.of("busy", 1, "quiet", 2));
+
+        roundsAt(86, 1);
+
+        assertTrue(quiet.offsets().min() > 0);
+    }
+}
