@@ -32,7 +32,16 @@ public final class NodeNetwork {
      * @throws ConfigException if this machine is another node
      */
     public void checkMachine(Consumer<String> warn) {
-        if (node.given().isSet(BrokerConfigKeys.BIND_ADDRESS) || isThisMachine(node.name())) {
+        if (node.given().isSet(BrokerConfigKeys.BIND_ADDRESS)) {
+            return;
+        }
+        InetAddress own = new InetSocketAddress(node.name(), 0).getAddress();
+        if (own != null && own.isLoopbackAddress() && !node.bindAddress().equals(node.name())) {
+            warn.accept(
+                    "'%s' is %s on this machine, so the offset ids of its messages lead nowhere; give it the machine's address in /etc/hosts"
+                            .formatted(node.name(), own.getHostAddress()));
+        }
+        if (isThisMachine(node.name())) {
             return;
         }
         for (String other : node.plan().nodes()) {

@@ -36,7 +36,10 @@ final class UnwellServers implements Check {
 
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
-        cluster.vitals().ofServers().forEach((server, vitals) -> examine(server, vitals, findings));
+        Set<List<String>> tasks = new HashSet<>();
+        cluster.vitals()
+                .ofServers()
+                .forEach((server, vitals) -> examine(server, vitals, tasks, findings));
         List<Vitals.Gateway> gateways = cluster.vitals().gateways();
         Set<String> reported = new HashSet<>();
         for (Vitals.Gateway gateway : gateways) {
@@ -53,7 +56,9 @@ final class UnwellServers implements Check {
         noteUntold(cluster, findings);
     }
 
-    private static void examine(About server, Vitals vitals, Findings findings) {
+    /** @param tasks those that are reported: all servers of a process list the tasks that they share */
+    private static void examine(
+            About server, Vitals vitals, Set<List<String>> tasks, Findings findings) {
         if (!vitals.alive()) {
             findings.add(
                     Finding.of(Kind.SERVER_UNWELL, Severity.CRITICAL, server)
@@ -62,7 +67,8 @@ final class UnwellServers implements Check {
             findings.add(warning(server, "unready").text("state", vitals.state()));
         }
         for (var task : vitals.failingTasks().entrySet()) {
-            if (!findings.hasAny(CAUSES.getOrDefault(task.getKey(), Set.of()), server)) {
+            if (!findings.hasAny(CAUSES.getOrDefault(task.getKey(), Set.of()), server)
+                    && tasks.add(List.of(vitals.process(), task.getKey(), task.getValue()))) {
                 findings.add(
                         warning(server, "task")
                                 .text("task", task.getKey())

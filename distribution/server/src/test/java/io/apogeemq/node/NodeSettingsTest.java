@@ -1,0 +1,117 @@
+package io.apogeemq.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.broker.BrokerConfig;
+import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.config.ConfigException;
+import io.apogeemq.common.config.ConfigKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class NodeSettingsTest {
+    @TempDir Path folder;
+
+    private NodeSettings read(String lines) throws IOException {
+        Files.writeString(
+                folder.resolve(NodeFiles.SETTINGS),
+                "nodeName=b\nnodes=a,b,c\n" + lines.replace(' ', '\n'));
+        Files.writeString(
+                folder.resolve(NodeFiles.SECRETS),
+                "innerClientAuthenticationCredentials={\"accessKey\":\"servers\",\"secretKey\":\"a long secret\"}");
+        return NodeSettings.read(folder, Map.of(), List.of());
+    }
+
+    private void use(NodeSettings node) throws IOException {
+        new DataOwner(node).note();
+        for (BrokerConfig broker : node.brokers()) {
+            Files.createDirectories(broker.store().rootDir());
+        }
+    }
+
+    private static List<String> ofBrokers(NodeSettings node, String name) {
+        ConfigKey key = BrokerConfigKeys.SCHEMA.key(name).orElseThrow();
+        return node.brokers().stream().map(it -> it.values().text(key)).toList();
+    }
+
+    @Test
+    void givesEachServerItsOwnSettings() throws IOException {
+        NodeSettings node =
+                read("externalAddress=out:20911 externalListenPort=19876 tlsServerCertPath=my.pem");
+
+        assertEquals(List.of("false", "true", "false"), ofBrokers(node, "preferredMaster"));
+        assertEquals(
+                List.of("out:20911", "out:20921", "out:20931"), ofBrokers(node, "externalAddress"));
+        assertEquals(
+                folder.resolve("my.pem").toString(), ofBrokers(node, "tlsServerCertPath").get(0));
+        assertEquals("19876", node.nameServer().effective().get("externalListenPort"));
+        assertEquals(
+                "n1", node.controller().orElseThrow().effective().get("controllerDLegerSelfId"));
+    }
+
+    @Test
+    void keepsTheChangeOfOneBrokerOverARestart() throws IOException {
+        NodeSettings node = read("fileReservedTime=48");
+        use(node);
+        BrokerConfig second = node.brokers().get(1);
+
+        new LiveConfig(second.values(), second.file(), Clock.SYSTEM)
+                .update(Map.of("fileReservedTime", "96"));
+
+        NodeSettings restarted = read("fileReservedTime=48");
+        assertEquals(List.of("48", "96", "48"), ofBrokers(restarted, "fileReservedTime"));
+        assertEquals(1, restarted.overridden().size());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "nodeName=c | has the data of node 'b'",
+                "nodeName=x | one of the nodes",
+                "nodes=c,b,a | ids follow from the order",
+                "nodes=a,b,c,d | would be on other nodes",
+                "replicaSets=1 | nobody would serve",
+                "replicaSets=4 | at most one for each node",
+                "replicaSet=3 | did you mean",
+                "stateDir=other | move that folder",
+                "storePathRootDir=x | set stateDir",
+                "listenPort=1234 | derives it"
+            })
+    void refusesAnEditThatWouldMisuseOrStrandData(String edit, String advice) throws IOException {
+        use(read(""));
+
+        var refused = assertThrows(ConfigException.class, () -> new DataOwner(read(edit)).check());
+
+        assertTrue(refused.getMessage().contains(advice), refused.getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "replicaSets=3",
+                "nodes=a,b,x",
+                "nodes=a,x,c nodeName=x",
+                "nodes=a,b,c,d,e,f"
+            })
+    void acceptsNewNamesAndGrowth(String edit) throws IOException {
+        use(read("replicaSets=1"));
+
+        NodeSettings edited = read(edit);
+        new DataOwner(edited).check();
+
+        assertEquals(3, edited.brokers().size());
+    }
+}
