@@ -228,7 +228,7 @@ final class Network {
             return part;
         }
 
-        /** Some links keep a thread for reading, as those with TLS do. */
+        /** Some links keep a thread for reading, as those without epoll do. */
         @Override
         public boolean readOnIoThread(Runnable reader) {
             if (port % 3 == 0) {

@@ -120,7 +120,12 @@ final class EpollLink implements Link {
         if (room == 0) {
             return 0;
         }
-        ByteBuf copy = allocator.directBuffer(room); // callers read little, and onto the heap
+        if (into.isDirect()) {
+            int count = readInto(into);
+            into.position(into.position() + Math.max(0, count));
+            return count;
+        }
+        ByteBuf copy = allocator.directBuffer(room);
         try {
             ByteBuffer direct = copy.internalNioBuffer(0, room);
             int count = readInto(direct);

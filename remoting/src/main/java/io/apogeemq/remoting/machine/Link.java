@@ -45,13 +45,13 @@ public interface Link extends AutoCloseable {
 
     /**
      * Writes as much of both buffers as the link takes without waiting, which may be nothing. An io thread
-     * may call this, but not during another write.
+     * may call this, but not during another write. The next write must begin with all that is left.
      */
     default void offer(ByteBuffer first, ByteBuffer second) throws IOException {}
 
     /**
      * Lets an io thread call the reader whenever there is something to read, if this link can. From then
-     * on, {@link #read} returns 0 instead of waiting.
+     * on, {@link #read} returns 0 instead of waiting, and needs room for two of the peer's writes.
      */
     default boolean readOnIoThread(Runnable reader) {
         return false;

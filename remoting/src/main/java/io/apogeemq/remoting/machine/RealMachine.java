@@ -15,7 +15,6 @@ import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Server;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.tls.TlsClient;
-import io.apogeemq.remoting.tls.TlsMode;
 import io.apogeemq.remoting.tls.TlsServer;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.remoting.vitals.ProcessWatch;
@@ -88,10 +87,7 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
     @Override
     public Link.Port listen(String bindAddress, int port) throws IOException {
         var address = new InetSocketAddress(bindAddress, port);
-        // TLS needs threads of its own, and those wait more cheaply in a blocking socket.
-        boolean expectsTls =
-                ioThreads.tlsClient().isPresent() || ioThreads.tls().mode() == TlsMode.ENFORCING;
-        return ioThreads.transport() == EventLoops.Transport.EPOLL && !expectsTls
+        return ioThreads.transport() == EventLoops.Transport.EPOLL
                 ? EpollLink.listen(address, ioThreads)
                 : SocketLink.listen(address, ioThreads.tls());
     }

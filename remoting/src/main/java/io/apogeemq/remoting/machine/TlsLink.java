@@ -22,7 +22,8 @@ import javax.net.ssl.SSLException;
 /**
  * TLS over another link. It ends without close_notify: what links carry has lengths of its own.
  *
- * <p>Threads: as {@link Link}. The reader may have to write too, when keys are changed.
+ * <p>Threads: as {@link Link}. A reader that waits may have to write too, when keys are changed. An io thread
+ * leaves that to the next write.
  */
 final class TlsLink implements Link {
     private static final int RECORD_BYTES = 16 * 1024;
@@ -35,15 +36,20 @@ final class TlsLink implements Link {
 
     private final Link plain;
     private final SSLEngine engine;
+    private volatile boolean readsWait = true;
+    private volatile boolean isTrusted; // we have chosen the peer, or admitted it
 
     // Confined to the reader, and ready to be read from.
-    private final ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES);
-    private final ByteBuffer decrypted = ByteBuffer.allocate(PACKET_BYTES).flip();
+    private ByteBuffer received = ByteBuffer.allocate(BUFFER_BYTES);
+    private ByteBuffer decrypted = ByteBuffer.allocate(PACKET_BYTES).flip();
 
     // Guarded by writeLock, and ready to be written to.
     private final Object writeLock = new Object();
-    private final ByteBuffer record = ByteBuffer.allocate(RECORD_BYTES);
-    private final ByteBuffer encrypted = ByteBuffer.allocate(BUFFER_BYTES);
+    private ByteBuffer record = ByteBuffer.allocate(RECORD_BYTES);
+    private ByteBuffer encrypted = ByteBuffer.allocate(BUFFER_BYTES);
+    private int
+            encryptedAhead; // bytes that the next write begins with, and that an offer has
+                            // encrypted
 
     /**
      * Takes over the link and the engine.
@@ -66,6 +72,7 @@ final class TlsLink implements Link {
             SSLEngine engine = tls.newEngine(peer.getHostString(), peer.getPort());
             var secure = new TlsLink(socket, engine, ByteBuffer.allocate(0));
             secure.handshake(timeout);
+            secure.isTrusted = true;
             return secure;
         } catch (IOException | TlsException e) {
             socket.close();
@@ -85,7 +92,7 @@ final class TlsLink implements Link {
         try {
             engine.beginHandshake();
             while (followEngine() != HandshakeStatus.NOT_HANDSHAKING) {
-                if (!decrypt() && !receive()) {
+                if (!decrypt() && receive(BUFFER_BYTES) <= 0) {
                     throw new EOFException("the peer closed the connection in the TLS handshake");
                 }
             }
@@ -98,6 +105,16 @@ final class TlsLink implements Link {
         } finally {
             timer.complete(null);
         }
+    }
+
+    /**
+     * The buffer, or a direct one with the same bytes before its position. That spares the engine and the socket a
+     * copy each. Only a collection frees it, so a stranger's link gets none.
+     */
+    private ByteBuffer offHeap(ByteBuffer filling) {
+        return isTrusted && !filling.isDirect()
+                ? ByteBuffer.allocateDirect(filling.capacity()).put(filling.flip())
+                : filling;
     }
 
     private void sendAlert() {
@@ -125,17 +142,39 @@ final class TlsLink implements Link {
     }
 
     @Override
+    public boolean readOnIoThread(Runnable reader) {
+        if (!(plain instanceof EpollLink)) {
+            return false;
+        }
+        isTrusted = true;
+        readsWait = false;
+        return plain.readOnIoThread(reader);
+    }
+
+    @Override
     public int read(ByteBuffer into) throws IOException {
-        int start = into.position();
-        while (into.hasRemaining()) {
-            if (decrypted.hasRemaining()) {
-                move(decrypted, into);
-            } else if (decrypt()) {
-                followEngine();
-            } else if (into.position() > start) {
-                break;
-            } else if (!receive()) {
+        int count = takeReceived(into);
+        while (count == 0 && into.hasRemaining()) {
+            // What the caller has no room for stays in the socket, where it makes an io thread come
+            // back.
+            if (receive(into.remaining()) < 0) {
                 return -1;
+            }
+            count = takeReceived(into);
+            if (!readsWait) {
+                break;
+            }
+        }
+        return count;
+    }
+
+    private int takeReceived(ByteBuffer into) throws IOException {
+        int start = into.position();
+        move(decrypted, into);
+        while (into.hasRemaining() && received.hasRemaining() && decrypt()) {
+            move(decrypted, into);
+            if (readsWait) {
+                followEngine();
             }
         }
         return into.position() - start;
@@ -145,7 +184,8 @@ final class TlsLink implements Link {
     private boolean decrypt() throws SSLException {
         SSLEngineResult result;
         try {
-            result = engine.unwrap(received, decrypted.compact());
+            decrypted = offHeap(decrypted.compact());
+            result = engine.unwrap(received, decrypted);
         } finally {
             decrypted.flip();
         }
@@ -153,18 +193,23 @@ final class TlsLink implements Link {
             throw new SSLException("a TLS record is too large");
         }
         HandshakeStatus next = result.getHandshakeStatus();
+        if (!readsWait && next == HandshakeStatus.NEED_TASK) {
+            throw new SSLException("the peer has begun a second TLS handshake");
+        }
         return result.bytesConsumed() > 0
                 || result.bytesProduced() > 0
-                || (result.getStatus() != Status.CLOSED
+                || (readsWait
+                        && result.getStatus() != Status.CLOSED
                         && next != HandshakeStatus.NEED_UNWRAP
                         && next != HandshakeStatus.NOT_HANDSHAKING);
     }
 
-    /** Waits for more bytes; false at the end of the stream. */
-    private boolean receive() throws IOException {
-        received.compact();
+    /** Reads from the other link; negative at the end of the stream. */
+    private int receive(int maxBytes) throws IOException {
+        received = offHeap(received.compact());
+        received.limit(received.position() + Math.min(maxBytes, received.remaining()));
         try {
-            return !engine.isInboundDone() && plain.read(received) > 0;
+            return engine.isInboundDone() || !received.hasRemaining() ? -1 : plain.read(received);
         } finally {
             received.flip();
         }
@@ -173,20 +218,60 @@ final class TlsLink implements Link {
     @Override
     public void write(ByteBuffer first, ByteBuffer second) throws IOException {
         synchronized (writeLock) {
+            int ofFirst = Math.min(encryptedAhead, first.remaining());
+            first.position(first.position() + ofFirst);
+            second.position(second.position() + encryptedAhead - ofFirst);
+            encryptedAhead = 0;
             do {
-                move(first, record.clear());
-                move(second, record);
-                encrypt(record.flip());
+                encrypt(first, second);
+                send();
             } while (first.hasRemaining() || second.hasRemaining());
-            send();
         }
     }
 
-    private void encrypt(ByteBuffer bytes) throws IOException {
-        do {
-            if (encrypted.remaining() < PACKET_BYTES) {
-                send();
+    /** The peer can't use a part of a record, so bytes count as written only if all their records have left. */
+    @Override
+    public void offer(ByteBuffer first, ByteBuffer second) throws IOException {
+        if (readsWait) {
+            return; // the reader may hold the lock while it waits for the socket
+        }
+        synchronized (writeLock) {
+            if (encrypted.position() > 0) {
+                return;
             }
+            int firstStart = first.position();
+            int secondStart = second.position();
+            try {
+                encrypt(first, second);
+                plain.offer(encrypted.flip(), NOTHING);
+            } catch (IOException e) {
+                close(); // records are missing, so no write may follow
+                throw e;
+            }
+            if (encrypted.hasRemaining()) {
+                encryptedAhead = first.position() - firstStart + second.position() - secondStart;
+                first.position(firstStart);
+                second.position(secondStart);
+            }
+            encrypted.compact();
+        }
+    }
+
+    /** Adds as many records as there is room for. Without bytes, adds what the engine has to say. */
+    private void encrypt(ByteBuffer first, ByteBuffer second) throws IOException {
+        record = offHeap(record);
+        encrypted = offHeap(encrypted);
+        boolean hasMore = true;
+        while (hasMore && encrypted.remaining() >= PACKET_BYTES) {
+            move(first, record.clear());
+            move(second, record);
+            wrap(record.flip());
+            hasMore = first.hasRemaining() || second.hasRemaining();
+        }
+    }
+
+    private void wrap(ByteBuffer bytes) throws IOException {
+        do {
             SSLEngineResult result = engine.wrap(bytes, encrypted);
             boolean isStuck = result.bytesConsumed() == 0 && result.bytesProduced() == 0;
             if (isStuck && (result.getStatus() == Status.CLOSED || bytes.hasRemaining())) {

@@ -186,7 +186,7 @@ class EpollLinkTest {
         }
     }
 
-    private static <T> FutureTask<T> inThread(Callable<T> work) {
+    static <T> FutureTask<T> inThread(Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
         new Thread(task, "peer").start();
         return task;

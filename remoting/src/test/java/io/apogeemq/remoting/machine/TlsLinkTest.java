@@ -1,8 +1,10 @@
 package io.apogeemq.remoting.machine;
 
+import static io.apogeemq.remoting.machine.EpollLinkTest.inThread;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.server.TestPorts;
@@ -10,6 +12,7 @@ import io.apogeemq.remoting.tls.KeyFiles;
 import io.apogeemq.remoting.tls.TestAuthority;
 import io.apogeemq.remoting.tls.TlsSettings;
 import io.apogeemq.remoting.transport.EventLoops;
+import io.netty.channel.epoll.Epoll;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TlsLinkTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String HOST = "127.0.0.1";
+    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final int port = TestPorts.next();
@@ -65,6 +70,82 @@ class TlsLinkTest {
             assertEquals(ByteBuffer.wrap(log), read(link, log.length));
             assertEquals("ok", served.join());
             assertEquals(-1, link.read(ByteBuffer.allocate(1)));
+        }
+    }
+
+    @Test
+    void anOfferDoesNotWaitForThePeerAndAWriteSendsTheRest() throws Exception {
+        Ends ends = overEpoll();
+        assertTrue(ends.master().readOnIoThread(() -> {}));
+        byte[] log = new byte[12 << 20]; // more than the buffers of both sockets
+        new Random(1).nextBytes(log);
+        ByteBuffer head;
+        ByteBuffer body;
+        int at = 0;
+
+        do {
+            head = ByteBuffer.wrap(log, at, 20);
+            body = ByteBuffer.wrap(log, at + 20, 40_000);
+            ends.master().offer(head, body);
+            at = body.limit();
+        } while (!body.hasRemaining());
+        ends.master().offer(head, body);
+        FutureTask<ByteBuffer> received = inThread(() -> read(ends.slave(), log.length));
+        ends.master().write(head, body);
+        ends.master().write(ByteBuffer.wrap(log).position(at), NOTHING);
+
+        assertTrue(at > 40_020, "the first offer was taken");
+        assertEquals(-1, ByteBuffer.wrap(log).mismatch(received.get()));
+    }
+
+    @Test
+    void anIoThreadGetsMoreReportsThanOneReadHolds() throws Exception {
+        Ends ends = overEpoll();
+        ByteBuffer sent = ByteBuffer.allocate(500 * Long.BYTES);
+        for (int at = 0; at < sent.limit(); at += Long.BYTES) {
+            ends.slave().write(sent.putLong(at, at).slice(at, Long.BYTES), NOTHING);
+        }
+        ByteBuffer taken = ByteBuffer.allocate(sent.limit());
+        var all = new CompletableFuture<ByteBuffer>();
+        Runnable reader =
+                () -> {
+                    try {
+                        ByteBuffer few = ByteBuffer.allocate(100);
+                        ends.master().read(few);
+                        if (!taken.put(few.flip()).hasRemaining()) {
+                            all.complete(taken.flip());
+                        }
+                    } catch (IOException e) {
+                        all.completeExceptionally(e);
+                    }
+                };
+
+        assertTrue(ends.master().readOnIoThread(reader));
+
+        assertEquals(sent, all.get());
+        assertEquals(0, ends.master().read(ByteBuffer.allocate(100)));
+    }
+
+    private record Ends(Link master, Link slave) {}
+
+    private Ends overEpoll() throws Exception {
+        assumeTrue(Epoll.isAvailable());
+        var authority = new TestAuthority(folder, "ca");
+        Map<String, String> settings = authority.settings(authority.issue("both", HOST));
+        settings.put("tls.enable", "true");
+        Machine machine = machine(settings, EventLoops.Transport.EPOLL);
+        try (Link.Port listening = machine.listen(HOST, port)) {
+            FutureTask<Link> accepted =
+                    inThread(
+                            () -> {
+                                Link master = listening.accept();
+                                read(master, Long.BYTES);
+                                return master;
+                            });
+            Link slave = machine.connect(HOST + ':' + port, PATIENCE);
+            slave.write(ByteBuffer.allocate(Long.BYTES), NOTHING);
+            opened.addAll(0, List.of(accepted.get(), slave));
+            return new Ends(accepted.get(), slave);
         }
     }
 
@@ -165,7 +246,11 @@ class TlsLinkTest {
     }
 
     private Machine machine(Map<String, String> settings) {
-        var loops = new EventLoops("link", 1, EventLoops.Transport.NIO, TlsSettings.of(settings));
+        return machine(settings, EventLoops.Transport.NIO);
+    }
+
+    private Machine machine(Map<String, String> settings, EventLoops.Transport transport) {
+        var loops = new EventLoops("link", 1, transport, TlsSettings.of(settings));
         opened.add(loops);
         return Machine.of(loops);
     }
