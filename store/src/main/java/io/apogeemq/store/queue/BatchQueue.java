@@ -24,6 +24,9 @@ final class BatchQueue extends ConsumeQueue {
     /** A unit that was read, with its queue offsets. */
     private record Cursor(long index, long base, long end) {}
 
+    /** The units from an index on, as one system call has read them. */
+    private record ReadAhead(long index, ByteBuffer units) {}
+
     private final UnitFiles units;
     private final LogView log;
     private final UnitRepair repair;
@@ -33,6 +36,7 @@ final class BatchQueue extends ConsumeQueue {
     private volatile long endUnit; // written by: dispatch, before the messages are published
     private volatile long forcedUnit; // written by: checkpoint
     private int nextCursor; // racy
+    private volatile ReadAhead ahead; // behind the batch that was read last; null: none
 
     /** @param removal keeps the files from being deleted during a repair */
     BatchQueue(
@@ -77,6 +81,7 @@ final class BatchQueue extends ConsumeQueue {
             endUnit = 0;
             firstUnit = 0;
             forcedUnit = 0;
+            ahead = null;
         }
         long index = endUnit;
         units.put(index, BatchUnit.of(record));
@@ -207,7 +212,7 @@ final class BatchQueue extends ConsumeQueue {
         }
     }
 
-    /** Hot: usually one system call. Returns whether a unit holds the offset. */
+    /** Hot: usually one system call or none. Returns whether a unit holds the offset. */
     private boolean readUnits(long from, int max, EntryBuffer target) throws IOException {
         target.clear();
         int wanted = (int) Math.min(maxOffset() - from, Math.min(max, target.capacity()));
@@ -264,8 +269,11 @@ final class BatchQueue extends ConsumeQueue {
         if (index < firstUnit || count <= 0) {
             return false;
         }
-        ByteBuffer read = units.get(index, count);
-        for (int i = 0; i < count; i++) {
+        ReadAhead known = ahead;
+        ahead = null;
+        ByteBuffer read =
+                known != null && known.index == index ? known.units : units.get(index, count);
+        for (int i = 0; i < Math.min(count, read.limit() / BatchUnit.BYTES); i++) {
             BatchUnit unit = BatchUnit.read(read, i * BatchUnit.BYTES);
             if (!unit.holds(from + i)) {
                 break;
@@ -274,6 +282,10 @@ final class BatchQueue extends ConsumeQueue {
             target.add(unit.physicalOffset(), unit.recordBytes(), ConsumeQueueEntry.TAGS_IN_RECORD);
             cursors[slot] = new Cursor(index + i, unit.base(), unit.end());
             if (unit.messages() > 1) {
+                int used = (i + 1) * BatchUnit.BYTES;
+                if (used < read.limit()) {
+                    ahead = new ReadAhead(index + i + 1, read.slice(used, read.limit() - used));
+                }
                 break;
             }
         }
@@ -283,6 +295,7 @@ final class BatchQueue extends ConsumeQueue {
     @Override
     public boolean compareWithLog(long queueOffset) throws IOException {
         long index = repair.find(queueOffset, this, firstUnit, endUnit);
+        ahead = null;
         if (index >= 0) {
             BatchUnit unit = units.get(index);
             Arrays.fill(cursors, null); // they may be those of damaged units
