@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * <p>The loop has no thread: responses, freed room and the timer trigger the next step. It ends
  * when its queue is retired.
  *
- * <p>Threads: one step at a time, on an io thread, the timer, or the thread that freed room.
+ * <p>Threads: one step at a time, on an io thread, the timer, a thread that unpacks, or the one that freed room.
  */
 final class PullLoop {
     private static final Logger log = LoggerFactory.getLogger(PullLoop.class);
@@ -60,6 +60,9 @@ final class PullLoop {
     private static final long UNWAITED_MILLIS = 10;
 
     private static final Duration UNWAITED_DELAY = Duration.ofMillis(50);
+
+    /** Less is unpacked in about the time that another thread needs to wake up. */
+    private static final int UNPACKED_ASIDE_BYTES = 16 * 1024;
 
     /** Remark of a response with code 21 after an operator reset the group's offsets. */
     private static final String RESET_REMARK = "OFFSET_RESET";
@@ -288,16 +291,32 @@ final class PullLoop {
         boolean isOurs = response.fields().booleanOr(SendMessageResponseHeader.PACKED, false);
         ByteBuffer body = response.body().nioBuffer();
         List<MessageExt> records = RecordDecoder.decodePulled(body, queue, isOurs);
-        if (!isOurs && UnpackedMessages.hasBatch(records)) {
+        boolean hasBatch = UnpackedMessages.hasBatch(records);
+        if (!isOurs && hasBatch) {
             held.noteForeignBatches();
         }
         if (LightQueueName.isLight(queue.topic())) {
             records.replaceAll(this::inLightQueue);
         }
+        if (hasBatch && response.body().readableBytes() >= UNPACKED_ASIDE_BYTES) {
+            CompletableFuture.runAsync(
+                            () -> append(records, header.nextBeginOffset()), connections::unpack)
+                    .exceptionally(
+                            failure -> {
+                                onFailure(failure.getCause());
+                                return null;
+                            });
+        } else {
+            append(records, header.nextBeginOffset());
+        }
+    }
+
+    private void append(List<MessageExt> records, long nextOffset) {
         long before = held.messages().pulledTo();
-        UnpackedMessages pulled = UnpackedMessages.of(records, before, header.nextBeginOffset());
+        UnpackedMessages pulled = UnpackedMessages.of(records, before, nextOffset);
         List<MessageExt> wanted = wanted(pulled.messages());
-        if (!held.messages().append(wanted, pulled.nextOffset())) {
+        if (!subscriptions.isCurrent(queue.topic(), filter)
+                || !held.messages().append(wanted, pulled.nextOffset())) {
             return;
         }
         onSuccess();

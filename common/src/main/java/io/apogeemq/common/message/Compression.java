@@ -1,6 +1,7 @@
 package io.apogeemq.common.message;
 
 import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdInputStream;
 import io.apogeemq.common.error.ErrorCategory;
 import java.io.ByteArrayInputStream;
@@ -11,6 +12,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -38,6 +41,9 @@ public final class Compression {
     private static final int EXPECTED_RATIO = 8;
 
     private static final int MAX_FIRST_BYTES = 1024 * 1024;
+
+    /** Making one takes a tenth of the time for a small batch. Each holds about 160 KiB of native memory. */
+    private static final Queue<ZstdDecompressCtx> IDLE_DECOMPRESSORS = new ArrayBlockingQueue<>(4);
 
     private Compression() {}
 
@@ -114,9 +120,21 @@ public final class Compression {
                 return null;
             }
             byte[] plain = new byte[(int) stated];
-            return Zstd.decompress(plain, compressed) == stated ? ByteBuffer.wrap(plain) : null;
+            return zstdInto(plain, compressed) == stated ? ByteBuffer.wrap(plain) : null;
         } catch (RuntimeException e) {
             return null;
+        }
+    }
+
+    private static int zstdInto(byte[] plain, byte[] compressed) {
+        ZstdDecompressCtx idle = IDLE_DECOMPRESSORS.poll();
+        ZstdDecompressCtx context = idle != null ? idle : new ZstdDecompressCtx();
+        try {
+            return context.decompress(plain, compressed);
+        } finally {
+            if (!IDLE_DECOMPRESSORS.offer(context)) {
+                context.close();
+            }
         }
     }
 
