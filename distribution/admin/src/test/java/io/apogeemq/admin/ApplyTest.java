@@ -175,6 +175,16 @@ class ApplyTest {
     }
 
     @Test
+    void bringsNothingToADrainedBroker() throws IOException {
+        try (var own = new TwoBrokers(folder)) {
+            own.assertFails(0, "", "brokerDrain -b broker-b --routeWait 0");
+
+            own.assertPrints("changes: 1", apply("topics: {later: }"));
+            assertFalse(own.done("topicRoute -t later").contains("broker-b"));
+        }
+    }
+
+    @Test
     void setsPasswordsAndRulesOnlyIfTheyDiffer() throws IOException {
         try (var broker = new GuardedBroker(folder.resolve("a"))) {
             Files.writeString(folder.resolve("secret"), "hush-first\n");
