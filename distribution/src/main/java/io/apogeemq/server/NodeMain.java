@@ -153,7 +153,8 @@ public final class NodeMain implements ServerProgram {
                                                         () -> node.controller().orElseThrow(),
                                                         loops)));
         controller.flatMap(NodeController::start).ifPresent(warn);
-        NodeBrokers brokers = parts.add(new NodeBrokers(node.brokers(), Machine.of(loops)));
+        NodeBrokers brokers =
+                parts.add(new NodeBrokers(node.brokers(), Machine.of(loops), ServerMain::reason));
         brokers.start();
 
         List<String> lines = new ArrayList<>();

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,12 +35,18 @@ public final class NodeBrokers implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeBrokers.class);
 
     private final Machine machine;
+    private final Function<RuntimeException, String> reason;
     private final Map<String, BrokerConfig> configs = new TreeMap<>();
     private final Map<String, BrokerServer> running = new ConcurrentSkipListMap<>();
     private final Map<String, String> failures = new ConcurrentSkipListMap<>();
     private CompletableFuture<Void> started = CompletableFuture.completedFuture(null);
 
-    public NodeBrokers(List<BrokerConfig> brokers, Machine machine) {
+    /** @param reason words a failed start for the operator */
+    public NodeBrokers(
+            List<BrokerConfig> brokers,
+            Machine machine,
+            Function<RuntimeException, String> reason) {
+        this.reason = reason;
         this.machine = machine;
         brokers.forEach(config -> configs.put(config.identity().brokerName(), config));
     }
@@ -71,7 +78,7 @@ public final class NodeBrokers implements AutoCloseable {
             running.put(name, broker);
             broker.start();
         } catch (RuntimeException e) {
-            String failure = name + " is down until the node is restarted: " + e.getMessage();
+            String failure = name + " is down until the node is restarted: " + reason.apply(e);
             log.error("{}", failure, e);
             failures.put(name, failure);
             machine.watch().tasks().watch(name, () -> failure);

@@ -49,7 +49,8 @@ class NodeBrokersTest {
                 var brokers =
                         new NodeBrokers(
                                 List.of(broker("a"), broker("b"), broker("c")),
-                                Machine.of(loops))) {
+                                Machine.of(loops),
+                                Throwable::getMessage)) {
             port.open(broker("a").values(), MetricsKeys.PORT, 0);
             port.join(brokers::collectMetrics);
 
