@@ -397,7 +397,7 @@ public final class NamesrvConfig {
     /** One line that says what is open to whom. */
     public String accessSummary() {
         if (access.isEnabled() && !access.isLogOnly()) {
-            return "access control is on: anybody may look up routes, only servers and the initial user may change them"
+            return "access control is on: anybody may look up routes, only servers and super users may change them"
                     + access.exceptions();
         }
         boolean isAskedFor =

@@ -8,6 +8,7 @@ import static io.apogeemq.remoting.code.RequestCode.BROKER_HEARTBEAT;
 import static io.apogeemq.remoting.code.RequestCode.DELETE_KV_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.DELETE_TOPIC_IN_NAMESRV;
 import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
+import static io.apogeemq.remoting.code.RequestCode.GET_ADMINISTRATORS;
 import static io.apogeemq.remoting.code.RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_INFO;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_MEMBER_GROUP;
@@ -29,11 +30,13 @@ import static io.apogeemq.remoting.code.RequestCode.QUERY_DATA_VERSION;
 import static io.apogeemq.remoting.code.RequestCode.REGISTER_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.REGISTER_TOPIC_IN_NAMESRV;
 import static io.apogeemq.remoting.code.RequestCode.REPORT_WAITING;
+import static io.apogeemq.remoting.code.RequestCode.SHARE_ADMINISTRATORS;
 import static io.apogeemq.remoting.code.RequestCode.UNREGISTER_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_NAMESRV_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.WHO_AM_I;
 import static io.apogeemq.remoting.code.RequestCode.WIPE_WRITE_PERM_OF_BROKER;
 
+import io.apogeemq.namesrv.access.AdministratorCache;
 import io.apogeemq.namesrv.kv.KvProcessor;
 import io.apogeemq.namesrv.route.ClusterProcessor;
 import io.apogeemq.namesrv.route.LivenessProcessor;
@@ -50,7 +53,7 @@ import io.apogeemq.remoting.server.RequestTimes;
 import io.apogeemq.remoting.server.VitalsRequests;
 import java.util.concurrent.Executor;
 
-/** Maps request codes to processors, permissions and threads. A name server does not know the users of
+/** Maps request codes to processors, permissions and threads. A name server knows only the super users of
  * brokers, so whatever clients look up is open to anybody. */
 record NamesrvRequests(
         RouteProcessor routes,
@@ -60,6 +63,7 @@ record NamesrvRequests(
         LivenessProcessor liveness,
         RouteAdminProcessor routeAdmin,
         KvProcessor kv,
+        AdministratorCache administrators,
         CertificateProcessor certificate,
         ConfigProcessor config) {
 
@@ -113,6 +117,8 @@ record NamesrvRequests(
                 .on(INSTALL_CERTIFICATE, certificate::install, SUPER_USER, admin)
                 .on(GET_NAMESRV_CONFIG, config::get, Permission.ANY_USER)
                 .on(UPDATE_NAMESRV_CONFIG, config::update, SUPER_USER, admin)
+                .on(SHARE_ADMINISTRATORS, administrators::share, SERVER, admin)
+                .on(GET_ADMINISTRATORS, administrators::versions, SUPER_USER.reading(), admin)
                 .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE, admin)
                 .on(GET_VITALS, vitals::show, VitalsRequests.PERMISSION, admin)
                 .on(GET_RECENT_LOG, RecentLog::serve, RecentLog.PERMISSION, admin)

@@ -7,6 +7,7 @@ import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.namesrv.access.AdministratorCache;
 import io.apogeemq.namesrv.controller.ControllerServer;
 import io.apogeemq.namesrv.kv.KvConfigs;
 import io.apogeemq.namesrv.kv.KvProcessor;
@@ -73,6 +74,7 @@ public final class NamesrvServer implements AutoCloseable {
     private final RequestTimes times = new RequestTimes();
     private RemotingServer server; // set by start
     private Guard guard; // set by start
+    private AdministratorCache administrators; // set by start
     private volatile Running running; // null before the start and from the stop on
 
     /** The parts that health and metrics are read from. */
@@ -122,6 +124,11 @@ public final class NamesrvServer implements AutoCloseable {
                                                 "namesrv",
                                                 ""),
                         Guard::close);
+        administrators =
+                new AdministratorCache(
+                        config.access(),
+                        config.kvConfigPath().resolveSibling("administrators.json"));
+        guard.useRules(administrators::rules);
         KvConfigs kv = part("kv-configs", this::openKvConfigs, none -> {});
         RegistryThread registry =
                 part(
@@ -149,6 +156,7 @@ public final class NamesrvServer implements AutoCloseable {
                         new LivenessProcessor(liveness),
                         new RouteAdminProcessor(routes),
                         new KvProcessor(kv),
+                        administrators,
                         new CertificateProcessor(loops.tls().ownCertificate()),
                         settings);
         server =
@@ -325,6 +333,7 @@ public final class NamesrvServer implements AutoCloseable {
     /** Accepts the users of a broker in the same process in place of its own. Call after the start. */
     public void useRules(Supplier<AccessRules> current) {
         guard.useRules(current);
+        administrators.retire();
     }
 
     /** What each request needs, by code. Call after the start. */

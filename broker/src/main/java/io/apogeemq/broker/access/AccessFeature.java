@@ -19,6 +19,7 @@ import static io.apogeemq.remoting.code.RequestCode.DELETE_ACL_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.EXPLAIN_ACCESS;
 import static io.apogeemq.remoting.code.RequestCode.EXPORT_USER;
 import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
+import static io.apogeemq.remoting.code.RequestCode.GET_ADMINISTRATORS;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_ACL_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_ACL_INFO;
 import static io.apogeemq.remoting.code.RequestCode.IMPORT_USER;
@@ -32,8 +33,11 @@ import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.DataVersion;
+import io.apogeemq.remoting.protocol.guard.AdministratorVersions;
 import io.apogeemq.remoting.server.AccessRequests;
+import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -51,6 +55,8 @@ public final class AccessFeature {
 
     private final UserDirectory directory;
     private final AccessConfig config;
+    private final Administrators administrators;
+    private final String cluster;
 
     /** @param master the address of a slave's master, if it knows one */
     public AccessFeature(
@@ -66,7 +72,9 @@ public final class AccessFeature {
                 .nothing("rules outlast the names in them, and copyUser copies them");
         host.guard().useRules(directory::rules);
 
-        var changes = new UserChanges(directory, outside, state);
+        cluster = host.identity().clusterName();
+        administrators = new Administrators(outside, host.clock());
+        var changes = new UserChanges(directory, outside, administrators, state);
         var users = new UserAdmin(directory, outside, changes);
         var acls = new AclAdmin(directory, changes);
         var accounts = new AccountAdmin(directory, outside.files(), host.identity(), host.clock());
@@ -87,6 +95,7 @@ public final class AccessFeature {
         host.serve(ROTATE_PASSWORD, users::rotate, SUPER_USER, ADMIN, MASTER);
         host.serve(AUTH_GET_USER, users::get, looking, ADMIN, ANY_ROLE);
         host.serve(AUTH_LIST_USER, users::list, looking, ADMIN, ANY_ROLE);
+        host.serve(GET_ADMINISTRATORS, this::versions, looking, ADMIN, ANY_ROLE);
         host.serve(EXPORT_USER, users::export, SUPER_USER, ADMIN, ANY_ROLE);
         host.serve(IMPORT_USER, users::importUser, SUPER_USER, ADMIN, MASTER);
         host.serve(AUTH_GET_ACL, acls::get, looking, ADMIN, ANY_ROLE);
@@ -106,6 +115,11 @@ public final class AccessFeature {
         host.store().failingTasks().watch("user-passwords", directory::lockedUsers);
         if (host.isMaster() && outside.keys().canSeal()) {
             host.every(SEALING_INTERVAL, "password-keys", changes::sealAgain, host.admin());
+        }
+        if ((host.isMaster() || host.isStandby())
+                && config.isEnabled()
+                && config.innerCredentials().isPresent()) {
+            new AdministratorExchange(host, directory, administrators, changes);
         }
         if (outside.files().mainPath().isPresent()) {
             host.store().failingTasks().watch("acl-files", outside.files()::problem);
@@ -148,6 +162,17 @@ public final class AccessFeature {
         }
         var relay = new ChangeRelay(host.client(), master);
         return (code, change) -> host.serve(code, relay, SUPER_USER, ADMIN, ANY_ROLE);
+    }
+
+    private void versions(RemotingCommand request, Reply reply) {
+        var entries =
+                administrators.in(directory.view().table()).stream()
+                        .map(
+                                it ->
+                                        new AdministratorVersions.Entry(
+                                                cluster, it.name(), it.version()))
+                        .toList();
+        reply.succeedWith(new AdministratorVersions(!config.isEnabled(), entries));
     }
 
     private static UserDirectory open(StateFeature state, UserSources outside) {

@@ -5,6 +5,7 @@ import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
 import io.apogeemq.common.access.UserType;
+import io.apogeemq.remoting.access.KeyRing;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
@@ -43,12 +44,14 @@ record StoredUser(
 
     @Override
     public void write(JsonOut out) {
-        out.beginObject()
-                .member("acl", AclInfo.of(name, rules))
+        writeMembers(out.beginObject()).endObject();
+    }
+
+    JsonOut writeMembers(JsonOut out) {
+        return out.member("acl", AclInfo.of(name, rules))
                 .member("enabled", isEnabled)
                 .strings("sealed", sealed)
                 .member("userType", type.toString())
-                .member("username", name)
-                .endObject();
+                .member("username", name);
     }
 }

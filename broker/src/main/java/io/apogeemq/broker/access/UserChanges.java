@@ -48,12 +48,18 @@ final class UserChanges {
 
     private final UserDirectory directory;
     private final UserSources outside;
+    private final Administrators administrators;
     private final StateJournal journal;
     private final Confirmations confirmations;
 
-    UserChanges(UserDirectory directory, UserSources outside, StateFeature state) {
+    UserChanges(
+            UserDirectory directory,
+            UserSources outside,
+            Administrators administrators,
+            StateFeature state) {
         this.directory = directory;
         this.outside = outside;
+        this.administrators = administrators;
         this.journal = state.journal();
         this.confirmations = state.confirmations();
     }
@@ -79,7 +85,8 @@ final class UserChanges {
                     List<StateEntry> entries = adoptions(view);
                     change.entries.stream()
                             .filter(entry -> !view.table().has(entry))
-                            .forEach(entries::add);
+                            .map(entry -> administrators.versioned(view.table(), entry))
+                            .forEach(entries::addAll);
                     return entries;
                 });
         Optional<String> own = Optional.of(warning.get()).filter(it -> !it.isEmpty());
@@ -154,6 +161,21 @@ final class UserChanges {
             log.info("the passwords of users are encrypted with this broker's present keys");
         } catch (RequestRefused e) {
             log.debug("passwords are encrypted again later problem={}", e.getMessage());
+        }
+    }
+
+    /** Stores the changes of super users that only other replica sets have got. */
+    void catchUp() {
+        if (administrators.missedBy(directory.view().table()).isEmpty()) {
+            return;
+        }
+        try {
+            confirmations.requireReplicas();
+            if (journal.change(() -> administrators.missedBy(directory.view().table()))) {
+                log.info("took over the newest super users of the cluster");
+            }
+        } catch (RequestRefused e) {
+            log.debug("super users are taken over later problem={}", e.getMessage());
         }
     }
 

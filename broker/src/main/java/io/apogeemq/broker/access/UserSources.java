@@ -10,6 +10,7 @@ import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.access.KeyRing;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

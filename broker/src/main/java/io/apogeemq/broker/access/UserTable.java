@@ -2,9 +2,14 @@ package io.apogeemq.broker.access;
 
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateTable;
+import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
+import io.apogeemq.common.access.UserType;
+import io.apogeemq.remoting.access.Administrator;
+import io.apogeemq.remoting.access.KeyRing;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.JsonValue;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +30,8 @@ import java.util.function.Consumer;
 final class UserTable implements StateTable {
     static final String NAME = "users";
     private static final String DELETED = "deleted";
+    private static final String VERSION = "version";
+    private static final String VERSIONS = "versions";
 
     /**
      * @param user has no secret if no key fits
@@ -36,10 +43,17 @@ final class UserTable implements StateTable {
         }
     }
 
-    /** Never changed once it is published. */
-    record Content(SortedMap<String, Row> rows, SortedSet<String> tombstones) {
+    /**
+     * Never changed once it is published.
+     *
+     * @param versions of present and former super users, see {@link Administrator}
+     */
+    record Content(
+            SortedMap<String, Row> rows,
+            SortedSet<String> tombstones,
+            SortedMap<String, Long> versions) {
         static Content empty() {
-            return new Content(new TreeMap<>(), new TreeSet<>());
+            return new Content(new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
         }
 
         Optional<Row> row(String name) {
@@ -76,6 +90,23 @@ final class UserTable implements StateTable {
         return new StateEntry(NAME, user.name(), user.toJson());
     }
 
+    static StateEntry entry(StoredUser user, long version) {
+        return new StateEntry(
+                NAME,
+                user.name(),
+                WireJson.bytes(
+                        out ->
+                                user.writeMembers(out.beginObject())
+                                        .member(VERSION, version)
+                                        .endObject()));
+    }
+
+    /** Older slaves know a tombstone by its exact bytes, so its version goes before it, in a row that admits nobody. */
+    static List<StateEntry> deletion(String name, long version) {
+        var nobody = new StoredUser(name, List.of(), UserType.NORMAL, false, List.of());
+        return List.of(entry(nobody, version), tombstone(name));
+    }
+
     static StateEntry removal(String name) {
         return StateEntry.removal(NAME, name);
     }
@@ -103,7 +134,11 @@ final class UserTable implements StateTable {
 
     @Override
     public void apply(List<StateEntry> entries, long endOffset) {
-        var next = new Content(new TreeMap<>(content.rows), new TreeSet<>(content.tombstones));
+        var next =
+                new Content(
+                        new TreeMap<>(content.rows),
+                        new TreeSet<>(content.tombstones),
+                        new TreeMap<>(content.versions));
         for (StateEntry entry : entries) {
             Row old = next.rows.remove(entry.key());
             if (entry.isRemoval()) {
@@ -117,16 +152,42 @@ final class UserTable implements StateTable {
                     next.tombstones.add(entry.key());
                 }
             }
+            noteVersion(next, entry, old);
         }
         publish(next);
+    }
+
+    /** An older master writes no versions, so its changes are counted. */
+    private static void noteVersion(Content next, StateEntry entry, Row old) {
+        String name = entry.key();
+        long written = entry.isRemoval() ? 0 : WireJson.object(entry.value()).longOr(VERSION, 0);
+        if (written > 0) {
+            next.versions.put(name, written);
+        } else if (!superSecrets(old).equals(superSecrets(next.rows.get(name)))
+                && (old != null || next.tombstones.contains(name))) {
+            next.versions.put(name, next.versions.getOrDefault(name, Administrator.UNDATED) + 1);
+        }
+    }
+
+    /** The passwords with which a row, which may be null, admits a super user. */
+    private static List<Secret> superSecrets(Row row) {
+        return row != null && row.user().isSuper() && row.user().isEnabled()
+                ? row.user().secrets()
+                : List.of();
     }
 
     @Override
     public Consumer<JsonOut> snapshot() {
         Content now = content;
-        return out ->
-                out.strings(DELETED, now.tombstones)
-                        .objects("users", now.rows.values().stream().map(Row::stored).toList());
+        return out -> {
+            out.strings(DELETED, now.tombstones)
+                    .objects("users", now.rows.values().stream().map(Row::stored).toList());
+            if (!now.versions.isEmpty()) {
+                out.name(VERSIONS).beginObject();
+                now.versions.forEach(out::member);
+                out.endObject();
+            }
+        };
     }
 
     @Override
@@ -136,6 +197,8 @@ final class UserTable implements StateTable {
         for (StoredUser user : snapshot.arrayOrEmpty("users").toObjects(StoredUser::read)) {
             read.rows.put(user.name(), rowOf(user));
         }
+        read.versions.putAll(
+                snapshot.objectOrEmpty(VERSIONS).toMap(JsonValue::asString, JsonValue::asLong));
         publish(read);
     }
 

@@ -8,6 +8,7 @@ import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
 import io.apogeemq.remoting.protocol.guard.AccessState;
+import io.apogeemq.remoting.protocol.guard.AdministratorVersions;
 import io.apogeemq.remoting.protocol.guard.Identity;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
@@ -145,5 +146,11 @@ public final class Inspections {
     /** What a member says about itself, relayed by a broker to which it is connected. */
     public ConsumerRunningInfo member(String brokerAddress, String group, String clientId) {
         return new Cluster(calls).consumerState(brokerAddress, group, clientId, false);
+    }
+
+    /** Which versions of the super users a server takes. Only a super user may ask. */
+    public AdministratorVersions administrators(String serverAddress) {
+        return calls.ask("the super users", serverAddress, RequestCode.GET_ADMINISTRATORS)
+                .as(AdministratorVersions::fromJson);
     }
 }

@@ -105,6 +105,20 @@ public final class Invocation implements AutoCloseable {
         return admin;
     }
 
+    /** Another client of the NameServers, which signs as somebody else. The caller closes it. */
+    public AdminClient adminAs(Credentials other) {
+        return AdminClient.connect(
+                nameServers(),
+                connections -> {
+                    secure(connections);
+                    connections.credentials(other);
+                });
+    }
+
+    public boolean hasNameServers() {
+        return !destination.nameServers().isEmpty();
+    }
+
     /** Makes the command use this client, and its clock. */
     void use(AdminClient client) {
         admin = client;

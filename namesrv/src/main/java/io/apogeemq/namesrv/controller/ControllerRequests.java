@@ -17,14 +17,17 @@ import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_REGISTER_BROKER;
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_REMOVE_MEMBER;
 import static io.apogeemq.remoting.code.RequestCode.CONTROLLER_STATUS;
 import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
+import static io.apogeemq.remoting.code.RequestCode.GET_ADMINISTRATORS;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONTROLLER_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_RECENT_LOG;
 import static io.apogeemq.remoting.code.RequestCode.GET_STORE_HISTORY;
 import static io.apogeemq.remoting.code.RequestCode.GET_VITALS;
 import static io.apogeemq.remoting.code.RequestCode.RAFT_MESSAGE;
+import static io.apogeemq.remoting.code.RequestCode.SHARE_ADMINISTRATORS;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_CONTROLLER_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.WHO_AM_I;
 
+import io.apogeemq.namesrv.access.AdministratorCache;
 import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.access.Permission;
@@ -46,6 +49,7 @@ record ControllerRequests(
         GroupProcessor groups,
         MemberProcessor members,
         Consensus raft,
+        AdministratorCache administrators,
         RequestProcessor getConfig,
         RequestProcessor updateConfig) {
 
@@ -75,6 +79,8 @@ record ControllerRequests(
                 .on(UPDATE_CONTROLLER_CONFIG, updateConfig, SUPER_USER, commands)
                 .on(CONTROLLER_STATUS, raft::serve, SERVER, raftCalls)
                 .on(RAFT_MESSAGE, raft::serve, SERVER, raftCalls)
+                .on(SHARE_ADMINISTRATORS, administrators::share, SERVER, commands)
+                .on(GET_ADMINISTRATORS, administrators::versions, SUPER_USER.reading(), commands)
                 .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE, commands)
                 .on(GET_VITALS, vitals::show, VitalsRequests.PERMISSION, commands)
                 .on(GET_RECENT_LOG, RecentLog::serve, RecentLog.PERMISSION, commands)

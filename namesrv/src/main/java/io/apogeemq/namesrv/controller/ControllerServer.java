@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.namesrv.access.AdministratorCache;
 import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.namesrv.controller.raft.RaftNode;
 import io.apogeemq.remoting.access.Guard;
@@ -111,6 +112,10 @@ public final class ControllerServer implements AutoCloseable {
                                 config.isLogOnly(),
                                 "controller " + config.raft().selfId(),
                                 ""));
+        var administrators =
+                new AdministratorCache(
+                        config.access(), config.raft().directory().resolve("administrators.json"));
+        guard.useRules(administrators::rules);
         Caller client = part(machine.client());
         Workers raftCalls = part(machine.workers("raft", RAFT_THREADS, MAX_QUEUED));
         Consensus raft = part(consensus.apply(client));
@@ -131,6 +136,7 @@ public final class ControllerServer implements AutoCloseable {
                         new GroupProcessor(raft, heartbeats, elections, timer),
                         new MemberProcessor(config.raft().group(), raft),
                         raft,
+                        administrators,
                         getConfig,
                         updateConfig);
         RequestTimes times = new RequestTimes();

@@ -84,7 +84,7 @@ final class Authenticator {
             AccessRules rules) {
         User user = rules.user(name).orElse(null);
         List<Secret> secrets = user == null || !user.isEnabled() ? List.of() : user.secrets();
-        for (int i = 0; i < SECRETS_TRIED; i++) {
+        for (int i = 0; i < Math.max(SECRETS_TRIED, secrets.size()); i++) {
             boolean isReal = i < secrets.size();
             Secret secret = isReal ? secrets.get(i) : DECOY;
             if (scheme.isSigned(signed, secret.reveal()) && isReal) {

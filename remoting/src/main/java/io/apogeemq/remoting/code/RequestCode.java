@@ -674,6 +674,11 @@ public final class RequestCode {
     /** Ours: a broker without a role tells a name server what it waits for. */
     public static final int REPORT_WAITING = 30_125;
 
+    /** Master to name server or controller: its super users. The answer has the newest of its cluster. */
+    public static final int SHARE_ADMINISTRATORS = 30_128;
+
+    /** Admin tool to any server: which versions of the super users it takes. */
+    public static final int GET_ADMINISTRATORS = 30_129;
     /** Admin tool to name server: a new certificate for its process. */
     public static final int INSTALL_CERTIFICATE = 30_135;
 

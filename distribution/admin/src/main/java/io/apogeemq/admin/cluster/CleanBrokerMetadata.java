@@ -2,8 +2,10 @@ package io.apogeemq.admin.cluster;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.ServersSecret;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.client.admin.Controllers;
 
 /** Makes the controllers forget brokers that will not return. Threads: confined to the main thread. */
 public final class CleanBrokerMetadata {
@@ -22,23 +24,21 @@ public final class CleanBrokerMetadata {
                 .value("c", "clusterName", "their cluster")
                 .flag("l", "cleanLivingBroker", "also forget brokers that still run")
                 .examples("-a localhost:9878 -b 2 -bn broker-a -c DefaultCluster")
-                .runs(CleanBrokerMetadata::run);
+                .runs(call -> ServersSecret.atControllers(call, it -> run(call, it)));
     }
 
-    private static void run(Invocation call) {
+    private static void run(Invocation call, Controllers controllers) {
         String name = call.arguments().require("brokerName");
         String ids = call.arguments().text("brokerControllerIdsToClean").orElse("");
         if (call.arguments().has("brokerControllerIdsToClean") && !ids.matches("\\d+(;\\d+)*")) {
             throw new UsageProblem("-b '" + ids + "' must be ids separated by ';', e.g. '1;2'");
         }
-        call.admin()
-                .controllers()
-                .forgetBrokers(
-                        call.arguments().require("controllerAddress"),
-                        call.arguments().text("clusterName").orElse(""),
-                        name,
-                        ids,
-                        call.arguments().has("cleanLivingBroker"));
+        controllers.forgetBrokers(
+                call.arguments().require("controllerAddress"),
+                call.arguments().text("clusterName").orElse(""),
+                name,
+                ids,
+                call.arguments().has("cleanLivingBroker"));
         call.answerMembers(
                 json -> json.member("brokerName", name).member("removed", ids),
                 out ->

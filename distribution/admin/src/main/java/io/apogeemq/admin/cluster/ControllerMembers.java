@@ -3,6 +3,7 @@ package io.apogeemq.admin.cluster;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.ServersSecret;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import java.util.List;
@@ -54,12 +55,12 @@ public final class ControllerMembers {
     private static void runAdd(Invocation call) {
         String id = call.arguments().require("id");
         String address = call.arguments().require("peerAddress");
-        print(call, call.admin().controllers().add(controller(call), id, address));
+        ServersSecret.atControllers(call, it -> print(call, it.add(controller(call), id, address)));
     }
 
     private static void runRemove(Invocation call) {
         String id = call.arguments().require("id");
-        print(call, call.admin().controllers().remove(controller(call), id));
+        ServersSecret.atControllers(call, it -> print(call, it.remove(controller(call), id)));
     }
 
     private static void print(Invocation call, ControllerMetadataResponseHeader group) {

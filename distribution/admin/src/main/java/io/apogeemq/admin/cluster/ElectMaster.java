@@ -2,7 +2,9 @@ package io.apogeemq.admin.cluster;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.ServersSecret;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.client.admin.Controllers;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 
 /** Makes a broker the master of its group. Threads: confined to the main thread. */
@@ -17,18 +19,16 @@ public final class ElectMaster {
                 .required("bn", "brokerName", "its broker name")
                 .required("c", "clusterName", "its cluster")
                 .examples("-a localhost:9878 -b 2 -bn broker-a -c DefaultCluster")
-                .runs(ElectMaster::run);
+                .runs(call -> ServersSecret.atControllers(call, it -> run(call, it)));
     }
 
-    private static void run(Invocation call) {
+    private static void run(Invocation call, Controllers controllers) {
         String cluster = call.arguments().require("clusterName");
         String name = call.arguments().require("brokerName");
         long id = call.arguments().longOr("brokerId", 0, 1, Long.MAX_VALUE);
         MasterHeader master =
-                call.admin()
-                        .controllers()
-                        .electMaster(
-                                call.arguments().require("controllerAddress"), cluster, name, id);
+                controllers.electMaster(
+                        call.arguments().require("controllerAddress"), cluster, name, id);
         call.answerMembers(
                 json ->
                         json.member("brokerName", name)

@@ -20,7 +20,7 @@ record AccessFacts(About about, Asked<AccessState> state) {
 
     /**
      * The state that a check needs. Only a broker's is missed: NameServers and controllers don't know
-     * the brokers' users, so one that refuses is closed, as it should be.
+     * the brokers' normal users, so one that refuses is closed, as it should be.
      */
     Optional<AccessState> neededFor(Kind check, Findings findings) {
         return isBroker() ? state.neededFor(check, findings) : state.answer();

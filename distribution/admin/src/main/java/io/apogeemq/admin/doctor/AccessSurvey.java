@@ -59,6 +59,25 @@ final class AccessSurvey {
                         .toList();
     }
 
+    /** Empty unless a super user asks. */
+    List<OldPasswords.Server> administrators(Topology topology, List<AccessFacts> access) {
+        boolean mayAsk =
+                access.stream()
+                        .filter(it -> it.isBroker() && it.isGuarded())
+                        .flatMap(
+                                it ->
+                                        it
+                                                .state()
+                                                .then(
+                                                        () ->
+                                                                inspections.identity(
+                                                                        it.about().address()))
+                                                .answer()
+                                                .stream())
+                        .anyMatch(it -> it.isSuperUser());
+        return mayAsk ? OldPasswords.ask(topology, inspections, fanout) : List.of();
+    }
+
     /** Others than super users don't ask: each of their runs would leave a refusal in the audit log. */
     private Optional<UnlikeUsers.Facts> usersOf(BrokerNode broker) {
         return inspections.identity(broker.address()).isSuperUser()

@@ -22,6 +22,7 @@ record ClusterFacts(
         List<AccessFacts> access,
         VitalFacts vitals,
         List<UnlikeUsers.Facts> users,
+        List<OldPasswords.Server> administrators,
         long nowMillis) {
 
     Registry registry() {

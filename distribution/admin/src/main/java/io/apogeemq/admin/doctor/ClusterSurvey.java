@@ -130,6 +130,7 @@ public final class ClusterSurvey {
                 access,
                 vitals(access),
                 guards.users(brokers, access),
+                guards.administrators(topology, access),
                 clock.millis());
     }
 

@@ -31,6 +31,7 @@ public final class Doctor {
                     new RefusedClients(),
                     new UnlikeAccess(),
                     new UnlikeUsers(),
+                    new OldPasswords(),
                     new ExpiringCertificates(),
                     new FailingRestarts(),
                     new ClockSkew(),

@@ -11,6 +11,7 @@ import io.apogeemq.common.access.User;
 import io.apogeemq.common.access.UserType;
 import io.apogeemq.remoting.protocol.user.UserInfo;
 import java.util.Locale;
+import java.util.Optional;
 import org.apache.commons.cli.Options;
 
 /** Creates, updates and deletes users. */
@@ -67,14 +68,19 @@ public final class ChangeUsers {
                 call,
                 "create user",
                 name,
-                address -> call.admin().users().create(address, name, password, type));
+                address -> call.admin().users().create(address, name, password, type),
+                new ChangeFollowUp(call, name, Optional.of(password))::run);
     }
 
     private static void update(Invocation call) {
         String name = nameIn(call);
         UserEdit change = changeOf(call, name);
         UserOptions.changeEach(
-                call, "update user", name, address -> change.apply(call.admin().users(), address));
+                call,
+                "update user",
+                name,
+                address -> change.apply(call.admin().users(), address),
+                new ChangeFollowUp(call, name, change.password())::run);
     }
 
     private static UserEdit changeOf(Invocation call, String name) {
@@ -114,7 +120,11 @@ public final class ChangeUsers {
     private static void delete(Invocation call) {
         String name = nameIn(call);
         UserOptions.changeEach(
-                call, "delete user", name, address -> call.admin().users().delete(address, name));
+                call,
+                "delete user",
+                name,
+                address -> call.admin().users().delete(address, name),
+                new ChangeFollowUp(call, name, Optional.empty())::run);
     }
 
     private static String nameIn(Invocation call) {

@@ -5,9 +5,11 @@ import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.operation.UserEdit;
 import io.apogeemq.common.error.MqException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -43,12 +45,25 @@ final class UserOptions {
      */
     static void changeEach(
             Invocation call, String what, String user, UnaryOperator<String> change) {
+        changeEach(call, what, user, change, master -> {});
+    }
+
+    /** @param followUp gets a broker that has made the change, also if others have failed */
+    static void changeEach(
+            Invocation call,
+            String what,
+            String user,
+            UnaryOperator<String> change,
+            Consumer<String> followUp) {
         Targets targets = Targets.of(call);
+        List<String> changed = new ArrayList<>();
         targets.each(
                 address -> {
                     warn(call, address, change.apply(address));
+                    changed.add(address);
                     call.line(what + " to " + address + " success.");
                 });
+        changed.stream().findFirst().ifPresent(followUp);
         targets.finish(call, json -> json.member("username", user));
     }
 

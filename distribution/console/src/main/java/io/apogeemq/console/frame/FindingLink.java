@@ -24,7 +24,7 @@ public record FindingLink(String list, String name, String tab, Link link) {
         switch (kind) {
             case DEAD_LETTERS_GROWING, OPEN_DEAD_LETTERS -> links.add(to("dlq", about.group(), ""));
             case OLD_TRANSACTIONS -> links.add(to("transactions", "", ""));
-            case UNLIKE_USERS, CLIENT_REFUSED -> links.add(to("users", "", ""));
+            case UNLIKE_USERS, OLD_PASSWORD, CLIENT_REFUSED -> links.add(to("users", "", ""));
             case UNKNOWN_GROUP -> links.add(to("groups", "", ""));
             case UNKNOWN_TOPIC -> links.add(to("topics", "", ""));
             case LIMITED_NAMESERVER, PARTLY_CHECKED, NO_BROKER, REPLICA_SET_GONE, NO_MASTER ->

@@ -1,4 +1,4 @@
-package io.apogeemq.broker.access;
+package io.apogeemq.remoting.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -31,7 +31,7 @@ import javax.crypto.spec.SecretKeySpec;
  *
  * <p>Threads: safe for any thread. The first use of a key derives it, so not for io threads.
  */
-final class KeyRing {
+public final class KeyRing {
     private static final byte FORMAT = 1;
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
@@ -43,30 +43,38 @@ final class KeyRing {
     private static final String SALT = "apogeemq user secrets 1";
 
     /** @param isCurrent sealed for all current keys, and for no other */
-    record Opened(List<Secret> secrets, boolean isCurrent) {}
+    public record Opened(List<Secret> secrets, boolean isCurrent) {}
 
     private final List<Key> current;
     private final List<Key> former;
 
     /** @param former these only open */
-    KeyRing(List<Secret> current, List<Secret> former) {
+    public KeyRing(List<Secret> current, List<Secret> former) {
         this.current = current.stream().distinct().map(Key::new).toList();
         this.former = former.stream().filter(it -> !current.contains(it)).map(Key::new).toList();
     }
 
-    boolean canSeal() {
+    public boolean canSeal() {
         return !current.isEmpty();
     }
 
-    List<String> seal(String user, List<Secret> secrets) {
+    public List<String> seal(String user, List<Secret> secrets) {
         List<String> texts = secrets.stream().map(Secret::reveal).toList();
         byte[] plain =
                 WireJson.bytes(out -> out.beginObject().strings("secrets", texts).endObject());
-        return current.stream().map(key -> key.seal(user, plain)).toList();
+        return sealBytes(user, plain);
+    }
+
+    List<String> sealBytes(String label, byte[] plain) {
+        return current.stream().map(key -> key.seal(label, plain)).toList();
+    }
+
+    Optional<byte[]> openBytes(String label, List<String> boxes) {
+        return current.stream().flatMap(key -> key.openAny(label, boxes).stream()).findFirst();
     }
 
     /** Empty if no key fits. */
-    Optional<Opened> open(String user, List<String> boxes) {
+    public Optional<Opened> open(String user, List<String> boxes) {
         List<byte[]> opened = new ArrayList<>();
         current.forEach(key -> key.openAny(user, boxes).ifPresent(opened::add));
         boolean isCurrent = opened.size() == current.size() && boxes.size() == current.size();

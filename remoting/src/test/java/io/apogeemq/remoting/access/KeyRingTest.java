@@ -1,4 +1,4 @@
-package io.apogeemq.broker.access;
+package io.apogeemq.remoting.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,0 +1,133 @@
+package io.apogeemq.broker.access;
+
+import io.apogeemq.broker.config.ReplicationKeys;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.remoting.access.AdministratorReport;
+import io.apogeemq.remoting.access.KeyRing;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.Response;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.transport.Connection;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells each name server and controller the super users of this master, and hears those of the other replica sets.
+ * It has connections of its own, because some servers ignore the request, and a timeout closes the connection.
+ *
+ * <p>Threads: admin; it never waits for a server.
+ */
+final class AdministratorExchange {
+    private static final Logger log = LoggerFactory.getLogger(AdministratorExchange.class);
+
+    private static final Duration TURN = Duration.ofMillis(250);
+    private static final Duration REPEAT = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /** A server that does not know the request may log each one. */
+    private static final Duration REPEAT_IF_REFUSED = Duration.ofMinutes(1);
+
+    private final FeatureHost host;
+    private final UserDirectory directory;
+    private final Administrators administrators;
+    private final UserChanges changes;
+    private final KeyRing keys;
+    private final Caller client;
+    private final Map<String, Long> dueNanos = new ConcurrentHashMap<>(); // by server
+    private final Set<String> refusing = ConcurrentHashMap.newKeySet();
+    private UserTable.Content table; // guarded by this; null before the first turn
+    private byte[] report; // guarded by this; of that table
+
+    AdministratorExchange(
+            FeatureHost host,
+            UserDirectory directory,
+            Administrators administrators,
+            UserChanges changes) {
+        this.host = host;
+        this.directory = directory;
+        this.administrators = administrators;
+        this.changes = changes;
+        this.keys = AdministratorReport.keysOf(host.guard().config());
+        this.client = host.machine().client(new Restarts());
+        host.onStop("administrators", client);
+        host.onStart(() -> host.admin().execute(this::turn));
+        host.every(TURN, "administrators", this::turn, host.admin());
+    }
+
+    /** A server that has refused may come back upgraded. */
+    private final class Restarts implements ConnectionListener {
+        @Override
+        public void onOpen(Connection connection) {}
+
+        @Override
+        public void onClose(Connection connection) {
+            refusing.forEach(server -> askIn(REPEAT, server));
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // each change makes a new table
+    private synchronized void turn() {
+        UserTable.Content now = directory.view().table();
+        if (now != table) {
+            report =
+                    new AdministratorReport(
+                                    host.identity().clusterName(),
+                                    host.identity().brokerName(),
+                                    administrators.in(now))
+                            .seal(keys);
+            table = now;
+            dueNanos.keySet().retainAll(refusing);
+        }
+        List<String> servers = new ArrayList<>(host.nameServers());
+        servers.addAll(host.live().values().addresses(ReplicationKeys.CONTROLLER_ADDR));
+        long nanos = host.clock().nanoTime();
+        servers.stream()
+                .filter(it -> nanos - dueNanos.getOrDefault(it, nanos) >= 0)
+                .forEach(this::tell);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // a later turn repeats what has failed
+    private void tell(String server) {
+        askIn(REPEAT, server);
+        var request =
+                RemotingCommand.request(
+                        RequestCode.SHARE_ADMINISTRATORS, CommandHeader.EMPTY, report);
+        client.call(server, request, TIMEOUT)
+                .thenApply(Response::take)
+                .thenAcceptAsync(response -> answered(server, response), host.admin());
+    }
+
+    private void answered(String server, Response response) {
+        if (response.isSuccess()) {
+            refusing.remove(server);
+            AdministratorReport.open(response.body(), keys)
+                    .filter(it -> it.cluster().equals(host.identity().clusterName()))
+                    .ifPresent(it -> it.administrators().forEach(administrators::hear));
+            if (host.isMaster()) {
+                changes.catchUp();
+            }
+        } else if (response.code() != ResponseCode.SYSTEM_BUSY) {
+            askIn(REPEAT_IF_REFUSED, server);
+            if (refusing.add(server)) {
+                log.info(
+                        "changes of super users do not reach server={} answer={}",
+                        server,
+                        response.remark());
+            }
+        }
+    }
+
+    private void askIn(Duration delay, String server) {
+        dueNanos.put(server, host.clock().nanoTime() + delay.toNanos());
+    }
+}

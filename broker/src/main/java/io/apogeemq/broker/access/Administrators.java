@@ -1,0 +1,149 @@
+package io.apogeemq.broker.access;
+
+import io.apogeemq.broker.state.StateEntry;
+import io.apogeemq.common.access.Rule;
+import io.apogeemq.common.access.User;
+import io.apogeemq.common.access.UserType;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.access.Administrator;
+import io.apogeemq.remoting.json.WireJson;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * Keeps the super users of this replica set in step with those of its cluster. It gives each change a version,
+ * and finds the changes that this set has missed. Rules and the accounts of ACL files are not shared.
+ *
+ * <p>Threads: safe for any thread but io threads.
+ */
+final class Administrators {
+    /** A tool that changes its own password goes from master to master with the old one. It must not be overtaken. */
+    private static final Duration TIME_FOR_TOOLS = Duration.ofSeconds(10);
+
+    private record Heard(Administrator user, long sinceNanos) {}
+
+    private final UserSources outside;
+    private final Clock clock;
+    private final long startMillis;
+    private final Map<String, Heard> heard = new ConcurrentSkipListMap<>();
+
+    Administrators(UserSources outside, Clock clock) {
+        this.outside = outside;
+        this.clock = clock;
+        this.startMillis = clock.millis();
+    }
+
+    /** The present and former super users, except those whose passwords no key opens. */
+    List<Administrator> in(UserTable.Content table) {
+        Set<String> names = new TreeSet<>(table.tombstones());
+        names.addAll(table.versions().keySet());
+        outside.initialUser().ifPresent(it -> names.add(it.name()));
+        table.rows().values().stream()
+                .map(UserTable.Row::user)
+                .filter(User::isSuper)
+                .forEach(it -> names.add(it.name()));
+        return names.stream().flatMap(name -> find(table, name).stream()).toList();
+    }
+
+    private Optional<Administrator> find(UserTable.Content table, String name) {
+        Optional<Administrator> initial =
+                outside.initialUser()
+                        .filter(it -> it.name().equals(name))
+                        .map(it -> Administrator.of(it, Administrator.FROM_SETTINGS));
+        boolean hasVersion = table.versions().containsKey(name);
+        long version = table.versions().getOrDefault(name, Administrator.UNDATED);
+        if (table.row(name).isEmpty()) {
+            return hasVersion || table.isDeleted(name)
+                    ? Optional.of(Administrator.deleted(name, version))
+                    : initial;
+        }
+        return table.row(name)
+                .filter(row -> !row.isLocked())
+                .map(row -> Administrator.of(row.user(), version))
+                .map(
+                        stored ->
+                                initial.filter(it -> !hasVersion && it.isLike(stored))
+                                        .orElse(stored));
+    }
+
+    /** What to write for an entry: if it changes how a super user signs in, it gets a version. */
+    List<StateEntry> versioned(UserTable.Content table, StateEntry entry) {
+        String name = entry.key();
+        Optional<Administrator> old = find(table, name);
+        boolean wasShared =
+                table.versions().containsKey(name)
+                        || old.filter(it -> it.type() == UserType.SUPER).isPresent();
+        long version = nextVersion(table, name);
+        if (UserTable.isDeletion(entry)) {
+            return wasShared ? UserTable.deletion(name, version) : List.of(entry);
+        }
+        StoredUser stored = StoredUser.read(WireJson.object(entry.value()));
+        boolean isNews =
+                (wasShared || stored.type() == UserType.SUPER)
+                        && outside.keys()
+                                .open(name, stored.sealed())
+                                .map(it -> Administrator.of(stored.toUser(it.secrets()), version))
+                                .filter(it -> old.filter(it::isLike).isEmpty())
+                                .isPresent();
+        return List.of(isNews ? UserTable.entry(stored, version) : entry);
+    }
+
+    /** Above all that is known, also if a clock is or was wrong. */
+    private long nextVersion(UserTable.Content table, String name) {
+        long own = table.versions().getOrDefault(name, 0L);
+        long others = heard.containsKey(name) ? heard.get(name).user().version() : 0;
+        return Math.max(
+                Math.max(own, others) + 1, Math.max(clock.millis(), Administrator.FIRST_DATED));
+    }
+
+    /** Notes what a name server or controller knows. */
+    void hear(Administrator user) {
+        heard.merge(
+                user.name(),
+                new Heard(user, clock.nanoTime()),
+                (old, next) -> user.version() > old.user().version() ? next : old);
+    }
+
+    /** The entries that bring the table up to what was heard. */
+    List<StateEntry> missedBy(UserTable.Content table) {
+        return heard.values().stream()
+                .filter(it -> isDue(table, it))
+                .flatMap(it -> entriesFor(table, it.user()).stream())
+                .toList();
+    }
+
+    private boolean isDue(UserTable.Content table, Heard news) {
+        Administrator user = news.user();
+        if (user.version()
+                <= table.versions().getOrDefault(user.name(), Administrator.FROM_SETTINGS)) {
+            return false;
+        }
+        if (!user.isDated()) {
+            return table.rows().isEmpty() && table.tombstones().isEmpty();
+        }
+        return user.version() < startMillis
+                || find(table, user.name()).filter(user::isLike).isPresent()
+                || clock.nanoTime() - news.sinceNanos() >= TIME_FOR_TOOLS.toNanos();
+    }
+
+    private List<StateEntry> entriesFor(UserTable.Content table, Administrator user) {
+        String name = user.name();
+        if (user.isDeleted()) {
+            return UserTable.deletion(name, user.version());
+        }
+        List<Rule> rules = table.row(name).map(it -> it.stored().rules()).orElse(List.of());
+        var stored =
+                new StoredUser(
+                        name,
+                        outside.keys().seal(name, user.secrets()),
+                        user.type(),
+                        user.isEnabled(),
+                        rules);
+        return List.of(UserTable.entry(stored, user.version()));
+    }
+}

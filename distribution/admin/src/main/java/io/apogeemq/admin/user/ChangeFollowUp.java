@@ -1,0 +1,161 @@
+package io.apogeemq.admin.user;
+
+import java.util.regex.Matcher;
+import io.apogeemq.admin.Context;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.ServersSecret;
+import io.apogeemq.admin.doctor.ClusterSurvey;
+import io.apogeemq.admin.doctor.OldPasswords;
+import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.Inspections;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.access.Secret;
+import io.apogeemq.common.config.ConfigFile;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.protocol.guard.AdministratorVersions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What follows the change of a user: the context gets its new password, and servers that lack the change are named. */
+final class ChangeFollowUp {
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    /** Fewer than the wrong passwords after which a server slows down. */
+    private static final int MAX_LOOKS = 8;
+
+    private final Invocation call;
+    private final String user;
+    private final Optional<Secret> password;
+
+    /** @param password the user's new one */
+    ChangeFollowUp(Invocation call, String user, Optional<Secret> password) {
+        this.call = call;
+        this.user = user;
+        this.password = password;
+    }
+
+    /** @param master one that has made the change */
+    void run(String master) {
+        password.ifPresent(secret -> call.context().ifPresent(it -> updateContext(it, secret)));
+        if (!call.hasNameServers() || !call.credentials().isPresent()) {
+            return;
+        }
+        try (AdminClient admin = call.adminAs(signer())) {
+            var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
+            var versions = Asked.of(master, () -> inspections.administrators(master));
+            if (versions.answer().isEmpty() && isOwn()) {
+                warnUnchecked(versions.problem());
+            } else if (versions.answer().filter(this::sharesUser).isPresent()) {
+                awaitServers(admin, inspections);
+            }
+        } catch (MqException e) {
+            warnUnchecked(e.getMessage());
+        }
+    }
+
+    private boolean sharesUser(AdministratorVersions versions) {
+        return !versions.isExempt()
+                && versions.entries().stream().anyMatch(it -> it.name().equals(user));
+    }
+
+    private boolean isOwn() {
+        return call.credentials().accessKey().equals(user);
+    }
+
+    private Credentials signer() {
+        return ServersSecret.of(call)
+                .or(
+                        () ->
+                                password.filter(it -> isOwn())
+                                        .map(it -> new Credentials(user, it.reveal())))
+                .orElse(call.credentials());
+    }
+
+    private void updateContext(Context context, Secret secret) {
+        Path file = context.file();
+        boolean isElsewhere =
+                !call.nameServers().equals(context.nameServers())
+                        || call.arguments()
+                                .text("clusterName")
+                                .filter(it -> !it.equals(context.clusterName().orElse(it)))
+                                .isPresent();
+        if (isElsewhere || !Credentials.readOrNone(file).accessKey().equals(user)) {
+            return;
+        }
+        try {
+            withSecret(ConfigFile.read(file), secret).write(file);
+            call.warn(
+                    "'" + file + "' has the new password now. Change secretKey in its copies too.");
+        } catch (IOException | MqException e) {
+            call.warn("'" + file + "' can't be written. Set its secretKey to the new password.");
+        }
+    }
+
+    /** In a file of credentials, only single quotes protect every character. */
+private static ConfigFile withSecret(ConfigFile file, Secret secret) {
+String line = "secretKey='" + secret.reveal().replace("'", "''") + "'";
+return ConfigFile.parse(file.name(), file.with("secretKey", "").text().replaceAll("(?m)^secretKey\\b.*", Matcher.quoteReplacement(line)));
+}
+
+private void awaitServers(AdminClient admin, Inspections inspections) {
+        var fanout = new Fanout();
+        call.pause(PAUSE.toNanos());
+        var servers =
+                OldPasswords.ask(new ClusterSurvey(admin, fanout).topology(), inspections, fanout);
+        for (int look = 1;
+                look < MAX_LOOKS && behind(servers).anyMatch(ChangeFollowUp::mayCatchUp);
+                look++) {
+            call.pause(PAUSE.toNanos());
+            servers = fanout.each(servers, it -> it.askedAgain(inspections));
+        }
+        behind(servers)
+                .forEach(
+                        it ->
+                                call.warn(
+                                        "%s may still take user '%s' as it was: %s"
+                                                .formatted(
+                                                        it.about().address(), user, reason(it))));
+        for (OldPasswords.Server server : servers) {
+            server.unchangedElsewhere().stream()
+                    .filter(it -> it.name().equals(user))
+                    .forEach(
+                            it ->
+                                    call.warn(
+                                            "%s still takes the first password that '%s' has in cluster '%s'"
+                                                    .formatted(
+                                                            server.about().address(),
+                                                            user,
+                                                            it.cluster())));
+        }
+    }
+
+    private Stream<OldPasswords.Server> behind(List<OldPasswords.Server> all) {
+        return all.stream().filter(it -> it.missed(all).contains(user));
+    }
+
+    private static boolean mayCatchUp(OldPasswords.Server server) {
+        return !server.versions().isSilent() && !server.versions().isUnsupported();
+    }
+
+    private static String reason(OldPasswords.Server server) {
+        if (server.versions().isUnsupported()) {
+            return "upgrade it, or change initAuthenticationUser in its file and restart it";
+        }
+        return (server.versions().isSilent()
+                        ? "it does not answer"
+                        : "the change has not reached it yet")
+                + "; check later with 'mqadmin doctor'";
+    }
+
+    private void warnUnchecked(String problem) {
+        call.warn(
+                "NameServers and controllers may still take user '%s' as it was; run 'mqadmin doctor' as a super user (%s)"
+                        .formatted(user, problem));
+    }
+}
