@@ -231,6 +231,14 @@ public final class BrokerServer implements AutoCloseable {
         return term().registration().registeredCount();
     }
 
+    /**
+     * Takes other addresses, each list as {@code host:port;host:port}, without saving them. A broker between two roles
+     * misses the call, so repeat it. May block for seconds.
+     */
+    public void usePeers(String nameServers, String controllers) {
+        roles.usePeers(nameServers, controllers);
+    }
+
     /** Unregisters, completes requests in flight, and closes the store. */
     @Override
     public void close() {

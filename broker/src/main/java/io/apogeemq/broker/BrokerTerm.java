@@ -8,7 +8,9 @@ import io.apogeemq.broker.archive.ArchiveFeature;
 import io.apogeemq.broker.archive.LongRetentions;
 import io.apogeemq.broker.archive.read.ArchiveReadFeature;
 import io.apogeemq.broker.budget.BudgetFeature;
+import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.config.reconfigure.ReconfigureFeature;
 import io.apogeemq.broker.config.reconfigure.RoleChange;
@@ -341,6 +343,11 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     void leave() {
         ports.passOn();
         host.close();
+    }
+
+    void usePeers(String nameServers, String controllers) {
+        host.live().setUnsaved(BrokerConfigKeys.NAMESRV_ADDR, nameServers);
+        host.live().setUnsaved(ReplicationKeys.CONTROLLER_ADDR, controllers);
     }
 
     /** Unregisters, completes requests in flight, and stops all features. */

@@ -24,6 +24,7 @@ import io.apogeemq.remoting.server.VitalsRequests;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
@@ -374,6 +375,12 @@ final class Roles implements AutoCloseable {
             return Health.ready((state.isStandby() ? "standby: " : "slave: ") + ha.state());
         }
         return Health.ready(refusal.isEmpty() ? "master" : "master, takes no messages: " + refusal);
+    }
+
+    void usePeers(String nameServers, String controllers) {
+        elected.ifPresent(it -> it.keeper().useControllers(List.of(controllers.split(";", -1))));
+        term().filter(it -> phase() == Phase.SERVING)
+                .ifPresent(it -> it.usePeers(nameServers, controllers));
     }
 
     @Override

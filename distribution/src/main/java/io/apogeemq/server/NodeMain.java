@@ -24,6 +24,7 @@ import io.apogeemq.node.NodeFiles;
 import io.apogeemq.node.NodeKeys;
 import io.apogeemq.node.NodeNetwork;
 import io.apogeemq.node.NodeSettings;
+import io.apogeemq.node.ReplacementWatch;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.Health;
@@ -132,14 +133,17 @@ public final class NodeMain implements ServerProgram {
     }
 
     /** The order of the start, and in reverse of the stop. */
-    private static List<String> startServers(Start start, NodeSettings node) {
+    private static List<String> startServers(Start start, NodeSettings written) {
         Parts parts = start.parts();
         Consumer<String> warn = start.warnings()::add;
-        ConfigValues shared = node.shared();
+        ConfigValues shared = written.shared();
         EventLoops loops = parts.add(BrokerMain.ioThreads(shared, warn));
         TlsStart.rehearse(loops, () -> checkedSettings(start).shared());
         MonitoringPort monitoring = parts.add(new MonitoringPort(loops, BrokerMain.STARTING));
         monitoring.open(shared, MetricsKeys.PORT);
+        ReplacementWatch replacements = parts.add(new ReplacementWatch(written, Machine.of(loops)));
+        replacements.catchUp();
+        NodeSettings node = replacements.settings();
         new DataOwner(node).note();
 
         NamesrvServer nameServer = parts.add(new NamesrvServer(node.nameServer(), loops));
@@ -150,12 +154,22 @@ public final class NodeMain implements ServerProgram {
                                 any ->
                                         parts.add(
                                                 new NodeController(
-                                                        () -> node.controller().orElseThrow(),
+                                                        () ->
+                                                                replacements
+                                                                        .settings()
+                                                                        .controller()
+                                                                        .orElseThrow(),
                                                         loops)));
         controller.flatMap(NodeController::start).ifPresent(warn);
         NodeBrokers brokers =
                 parts.add(new NodeBrokers(node.brokers(), Machine.of(loops), ServerMain::reason));
         brokers.start();
+        parts.endWith(
+                replacements.start(
+                        plan -> {
+                            controller.ifPresent(it -> it.follow(plan));
+                            brokers.follow(plan);
+                        }));
 
         List<String> lines = new ArrayList<>();
         lines.add(

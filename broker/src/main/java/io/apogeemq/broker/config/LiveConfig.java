@@ -167,12 +167,15 @@ public final class LiveConfig {
 
     /** Takes the name servers that were looked up. They are not written to the file. */
     public void setFetchedNameServers(String addresses) {
+        setUnsaved(LookupKeys.FETCHED, addresses);
+    }
+
+    /** Takes addresses that come from elsewhere than the file. */
+    public void setUnsaved(ConfigKey key, String addresses) {
         changeLock.lock();
         try {
-            if (!addresses.equals(values.text(LookupKeys.FETCHED))) {
-                publish(
-                        BrokerConfigKeys.SCHEMA.update(
-                                values, Map.of(LookupKeys.FETCHED.name(), addresses)));
+            if (!addresses.equals(values.text(key))) {
+                publish(BrokerConfigKeys.SCHEMA.update(values, Map.of(key.name(), addresses)));
                 listeners.forEach(Runnable::run);
             }
         } finally {

@@ -24,7 +24,7 @@ final class ControllerClient {
 
     private final Caller client;
     private final Clock clock;
-    private final List<String> controllers;
+    private volatile List<String> controllers;
     private String leader = ""; // empty: not known
 
     /** The controller refused the request. */
@@ -53,6 +53,11 @@ final class ControllerClient {
         this.clock = clock;
         this.client = client;
         this.controllers = controllers;
+    }
+
+    /** Any thread. */
+    void use(List<String> moved) {
+        controllers = moved;
     }
 
     /**

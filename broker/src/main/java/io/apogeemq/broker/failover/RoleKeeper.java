@@ -433,6 +433,11 @@ public final class RoleKeeper implements AutoCloseable {
                 && clock.nanoTime() - leaseFromNanos < config.leaseNanos();
     }
 
+    /** The controllers have these addresses now. Any thread. */
+    public void useControllers(List<String> addresses) {
+        controller.use(addresses);
+    }
+
     @Override
     public void close() {
         isClosing = true;

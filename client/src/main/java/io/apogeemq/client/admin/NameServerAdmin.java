@@ -1,11 +1,15 @@
 package io.apogeemq.client.admin;
 
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.NewCertificate;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.protocol.namesrv.AddWritePermOfBrokerResponseHeader;
+import io.apogeemq.remoting.protocol.namesrv.GetKvListByNamespaceRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.KvKeyHeader;
+import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.namesrv.PutKvConfigRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.WipeWritePermOfBrokerResponseHeader;
 import io.apogeemq.remoting.protocol.namesrv.WritePermRequestHeader;
@@ -58,6 +62,16 @@ public final class NameServerAdmin {
                 address,
                 RequestCode.INSTALL_CERTIFICATE,
                 certificate.toJson());
+    }
+
+    /** The entries of a namespace of the key-value store. */
+    public Map<String, String> list(String address, String namespace) {
+        var header = new GetKvListByNamespaceRequestHeader(namespace);
+        return AdminCalls.unless(
+                        ResponseCode.QUERY_NOT_FOUND,
+                        () -> ask("the keys", address, RequestCode.GET_KVLIST_BY_NAMESPACE, header))
+                .map(it -> WireJson.read(it.body(), KvTable.class).table())
+                .orElse(Map.of());
     }
 
     /** Sets an entry of the key-value store. */

@@ -160,6 +160,10 @@ public record ClusterPlan(List<String> nodes, int replicaSets) {
         return addresses(nodes.stream().map(ClusterPlan::inUrl), GRPC_PORT);
     }
 
+    public static String nameServerOf(String node) {
+        return node + ':' + NAME_SERVER_PORT;
+    }
+
     /** The node as the host of a URL, where an IPv6 address has brackets. */
     public static String inUrl(String node) {
         return node.contains(":") ? '[' + node + ']' : node;

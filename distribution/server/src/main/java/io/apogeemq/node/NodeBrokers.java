@@ -118,6 +118,11 @@ public final class NodeBrokers implements AutoCloseable {
         running.values().forEach(broker -> broker.metrics().collect(out));
     }
 
+    /** Takes the addresses of a plan in which a node has another name. */
+    public void follow(ClusterPlan plan) {
+        running.values().forEach(it -> it.usePeers(plan.nameServers(), plan.controllers()));
+    }
+
     @Override
     public void close() {
         started.join();

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,6 +105,16 @@ public final class NodeController implements AutoCloseable {
 
     public void collectMetrics(Consumer<MetricSnapshot> out) {
         ControllerMetrics.collect(server, labels, out);
+    }
+
+    /** Takes the addresses of a plan in which a node has another name. */
+    public void follow(ClusterPlan plan) {
+        server.useAddresses(
+                plan.controllerNodes().stream()
+                        .collect(
+                                Collectors.toMap(
+                                        node -> plan.controllerId(node).orElseThrow(),
+                                        node -> node + ':' + ClusterPlan.CONTROLLER_PORT)));
     }
 
     @Override

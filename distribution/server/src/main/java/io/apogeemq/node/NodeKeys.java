@@ -26,6 +26,12 @@ public final class NodeKeys {
                     .means("Number of replica sets, the same on each node.")
                     .build();
 
+    public static final ConfigKey GENERATION =
+            ConfigKey.integer("nodeGeneration")
+                    .range(0, Integer.MAX_VALUE)
+                    .defaultsTo(0)
+                    .means("Set by replaceNode: how many machines were this node before.")
+                    .build();
     public static final ConfigKey STATE_DIR =
             ConfigKey.path("stateDir")
                     .defaultShownAs("the node's folder")
@@ -48,7 +54,7 @@ public final class NodeKeys {
 
     public static ConfigKey[] all() {
         return new ConfigKey[] {
-            NODE_NAME, NODES, REPLICA_SETS, STATE_DIR, CONSOLE_PORT, CONSOLE_HOSTS
+            NODE_NAME, NODES, REPLICA_SETS, GENERATION, STATE_DIR, CONSOLE_PORT, CONSOLE_HOSTS
         };
     }
 

@@ -13,6 +13,7 @@ import io.apogeemq.common.config.ConfigType;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
+import io.apogeemq.remoting.access.AccessKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,6 +110,10 @@ public final class NodeSettings {
                         .resolve());
     }
 
+    NodeSettings withNodes(String nodes) {
+        return new NodeSettings(folder, SCHEMA.update(given, Map.of(NodeKeys.NODES.name(), nodes)));
+    }
+
     private static ConfigSchema schema() {
         ConfigSchema.Builder all =
                 BrokerConfigKeys.SCHEMA.toBuilder().add(NodeKeys.all()).critical(NodeKeys.all());
@@ -187,9 +192,12 @@ public final class NodeSettings {
                                                 id)));
     }
 
+    /** Users come only from the masters, so that an empty disk brings no first password back. */
     private NamesrvConfig namesrvConfig(String server, Map<String, String> own) {
+        Map<String, String> withoutUser = new HashMap<>(own);
+        withoutUser.put(AccessKeys.INITIAL_USER.name(), "");
         return NamesrvConfig.of(
-                values(server, NamesrvConfig.SCHEMA, own), stateDir(), fileOf(server));
+                values(server, NamesrvConfig.SCHEMA, withoutUser), stateDir(), fileOf(server));
     }
 
     public List<BrokerConfig> brokers() {

@@ -49,6 +49,7 @@ public final class ControllerServer implements AutoCloseable {
     private final Deque<AutoCloseable> started = new ArrayDeque<>(); // guarded by itself
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private Guard guard; // set by start
+    private volatile Consensus member; // null before the start
     private volatile ControllerMonitor monitor; // null unless it runs
 
     /**
@@ -119,6 +120,7 @@ public final class ControllerServer implements AutoCloseable {
         Caller client = part(machine.client());
         Workers raftCalls = part(machine.workers("raft", RAFT_THREADS, MAX_QUEUED));
         Consensus raft = part(consensus.apply(client));
+        member = raft;
         Workers commands = part(machine.workers("commands", COMMAND_THREADS, MAX_QUEUED));
         ScheduledExecutorService timer = machine.scheduler("scheduler");
         started.push(timer::shutdownNow);
@@ -182,6 +184,11 @@ public final class ControllerServer implements AutoCloseable {
     /** What it knows of the other controllers and the brokers; empty unless it runs. */
     public Optional<ControllerStatus> status() {
         return observe(ControllerMonitor::status);
+    }
+
+    /** Looks for the other controllers at these addresses, as after a restart with such settings. */
+    public void useAddresses(Map<String, String> byId) {
+        Optional.ofNullable(member).ifPresent(it -> it.useAddresses(byId));
     }
 
     /** What each request needs, by code. Call after the start. */

@@ -679,6 +679,7 @@ public final class RequestCode {
 
     /** Admin tool to any server: which versions of the super users it takes. */
     public static final int GET_ADMINISTRATORS = 30_129;
+
     /** Admin tool to name server: a new certificate for its process. */
     public static final int INSTALL_CERTIFICATE = 30_135;
 

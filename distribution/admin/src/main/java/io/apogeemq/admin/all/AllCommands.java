@@ -70,6 +70,7 @@ import io.apogeemq.admin.migrate.Migrate;
 import io.apogeemq.admin.migrate.MigrateCheck;
 import io.apogeemq.admin.setup.InitCluster;
 import io.apogeemq.admin.setup.RenewCertificates;
+import io.apogeemq.admin.setup.ReplaceNode;
 import io.apogeemq.admin.standby.StandbyForget;
 import io.apogeemq.admin.standby.StandbyPromote;
 import io.apogeemq.admin.standby.StandbyRejoin;
@@ -121,6 +122,7 @@ public final class AllCommands implements CommandList {
                 SkipMessage.command(),
                 CloneGroupOffset.command(),
                 InitCluster.command(),
+                ReplaceNode.command(),
                 RenewCertificates.command(),
                 ClusterList.command(),
                 DoctorCommand.command(),

@@ -138,21 +138,31 @@ final class SlavesOutOfSync implements Check {
                                                 group.inSyncReplicas().stream()
                                                         .filter(it -> !it.alive()))
                                         .filter(it -> cluster.isRegistered(name))
-                                        .map(SyncStateData.Replica::brokerAddress)
-                                        .filter(reported::add)
+                                        .filter(it -> reported.add(it.brokerAddress()))
                                         .forEach(
-                                                address ->
-                                                        findings.add(
-                                                                member(
-                                                                        name,
-                                                                        address,
-                                                                        controller))));
+                                                it -> findings.add(member(it, group, controller))));
     }
 
-    private static Finding.Builder member(String name, String address, String controller) {
-        return Finding.of(Kind.SLAVE_OUT_OF_SYNC, Severity.WARNING, About.broker(name, address))
-                .variant("member")
-                .command("getSyncStateSet", "-a", controller, "-b", name);
+    private static Finding.Builder member(
+            SyncStateData.Replica member, SyncStateData.Group group, String controller) {
+        String name = member.brokerName();
+        String address = member.brokerAddress();
+        Finding.Builder finding =
+                Finding.of(Kind.SLAVE_OUT_OF_SYNC, Severity.WARNING, About.broker(name, address));
+        if (!member.alive()
+                && group.inSyncReplicas().stream()
+                        .anyMatch(it -> it.alive() && it.brokerAddress().equals(address))) {
+            return finding.variant("emptied")
+                    .command(
+                            "cleanBrokerMetadata",
+                            "-a",
+                            controller,
+                            "-bn",
+                            name,
+                            "-b",
+                            Long.toString(member.brokerId()));
+        }
+        return finding.variant("member").command("getSyncStateSet", "-a", controller, "-b", name);
     }
 
     private static Finding.Builder finding(BrokerFacts master, Severity severity) {

@@ -77,10 +77,12 @@ final class NodeFolder {
         return Path.of(node.replace(':', '_'));
     }
 
+    static String settings(ClusterPlan plan, String node) {
+        return SETTINGS.formatted(node, String.join(",", plan.nodes()), plan.replicaSets());
+    }
+
     static void addSettings(NewFiles files, ClusterPlan plan, String node) {
-        files.add(
-                of(node).resolve(NodeFiles.SETTINGS),
-                SETTINGS.formatted(node, String.join(",", plan.nodes()), plan.replicaSets()));
+        files.add(of(node).resolve(NodeFiles.SETTINGS), settings(plan, node));
         files.add(of(node).resolve("apogeemq.service"), UNIT.formatted(of(node)));
     }
 

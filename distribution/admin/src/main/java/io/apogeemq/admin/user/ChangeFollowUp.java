@@ -1,6 +1,5 @@
 package io.apogeemq.admin.user;
 
-import java.util.regex.Matcher;
 import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.ServersSecret;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
 /** What follows the change of a user: the context gets its new password, and servers that lack the change are named. */
@@ -98,12 +98,16 @@ final class ChangeFollowUp {
     }
 
     /** In a file of credentials, only single quotes protect every character. */
-private static ConfigFile withSecret(ConfigFile file, Secret secret) {
-String line = "secretKey='" + secret.reveal().replace("'", "''") + "'";
-return ConfigFile.parse(file.name(), file.with("secretKey", "").text().replaceAll("(?m)^secretKey\\b.*", Matcher.quoteReplacement(line)));
-}
+    private static ConfigFile withSecret(ConfigFile file, Secret secret) {
+        String line = "secretKey='" + secret.reveal().replace("'", "''") + "'";
+        return ConfigFile.parse(
+                file.name(),
+                file.with("secretKey", "")
+                        .text()
+                        .replaceAll("(?m)^secretKey\\b.*", Matcher.quoteReplacement(line)));
+    }
 
-private void awaitServers(AdminClient admin, Inspections inspections) {
+    private void awaitServers(AdminClient admin, Inspections inspections) {
         var fanout = new Fanout();
         call.pause(PAUSE.toNanos());
         var servers =

@@ -53,7 +53,8 @@ class GoneReplicaSetsTest {
                                 List.of(),
                                 Set.of(),
                                 List.of(),
-                                new VitalFacts(Map.of()), List.of(),
+                                new VitalFacts(Map.of()),
+                                List.of(),
                                 List.of(),
                                 0),
                         findings);

@@ -6,6 +6,7 @@ import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.Reply;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +49,9 @@ public interface Consensus extends AutoCloseable {
 
     /** Addresses of the members by id, as this one knows them. */
     SortedMap<String, String> members();
+
+    /** The settings have these addresses now. Members that use no network have nothing to do. */
+    default void useAddresses(Map<String, String> byId) {}
 
     /** Makes a running controller a member; succeeds if it is one. May block for seconds. */
     CompletableFuture<Void> addMember(String id, String address);

@@ -115,7 +115,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                             identity.origin(),
                             newcomer.isNew(),
                             roster.members(),
-                            config.peers());
+                            roster.listed());
             reply.succeedWith(status);
         } else {
             serveCall(receiver, request, reply);

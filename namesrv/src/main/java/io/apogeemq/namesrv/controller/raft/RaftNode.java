@@ -201,6 +201,11 @@ public final class RaftNode implements Consensus {
     }
 
     @Override
+    public void useAddresses(Map<String, String> byId) {
+        roster.list(Map.copyOf(byId));
+    }
+
+    @Override
     public CompletableFuture<Void> addMember(String id, String address) {
         return asLeader(() -> changes.add(id, address));
     }

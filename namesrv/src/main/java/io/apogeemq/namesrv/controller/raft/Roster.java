@@ -23,10 +23,21 @@ final class Roster {
     private final RaftConfig config;
     private final Supplier<RaftConfiguration> logged;
     private final Map<String, String> learned = new ConcurrentHashMap<>();
+    private volatile Map<String, String> listed;
 
     Roster(RaftConfig config, Supplier<RaftConfiguration> logged) {
         this.config = config;
         this.logged = logged;
+        this.listed = config.peers();
+    }
+
+    /** The addresses in the settings, by id. */
+    Map<String, String> listed() {
+        return listed;
+    }
+
+    void list(Map<String, String> moved) {
+        listed = moved;
     }
 
     static List<RaftPeer> peers(Map<String, String> addresses) {
@@ -42,7 +53,7 @@ final class Roster {
         SortedMap<String, String> members = new TreeMap<>();
         for (RaftPeer peer : logged.get().getCurrentPeers()) {
             String id = peer.getId().toString();
-            members.put(id, config.peers().getOrDefault(id, peer.getAddress()));
+            members.put(id, listed.getOrDefault(id, peer.getAddress()));
         }
         return members;
     }
@@ -53,7 +64,7 @@ final class Roster {
     }
 
     Optional<String> address(String id) {
-        return Optional.ofNullable(config.peers().getOrDefault(id, learned.get(id)));
+        return Optional.ofNullable(listed.getOrDefault(id, learned.get(id)));
     }
 
     /** Whether these and this member are a majority; during a change, both before and after it. */
