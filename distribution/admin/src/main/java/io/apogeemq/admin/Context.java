@@ -91,7 +91,10 @@ public final class Context {
                                     .orElse("expected one of " + String.join(", ", KEYS)));
         }
         String value = entry.value().strip();
-        String earlier = values.put(entry.key(), value);
+        if (entry.key().endsWith("Addr") && !ClusterPlan.split(value).stream().allMatch(it -> it.matches("\\p{Graph}+:\\d{1,5}"))) {
+ throw new UsageProblem(place + entry.key() + " must be host:port;host:port");
+}
+String earlier = values.put(entry.key(), value);
         if (earlier != null && !earlier.equals(value)) {
             throw new UsageProblem(place + entry.key() + " is set a second time; keep one");
         }

@@ -60,7 +60,7 @@ class ContextTest {
 
     @Test
     void aMistakeNamesItsLineButQuotesNothing() throws IOException {
-        for (String line : List.of("hush", "tlsClientTrustCertPth=hush", "namesrvAddr=hush:1")) {
+        for (String line : List.of("hush", "tlsClientTrustCertPth=hush", "namesrvAddr=hush:1", "controllerAddr=hush")) {
             CommandLineRun run =
                     CommandLineRun.of(
                             "doctor", "--context", write("namesrvAddr=a.invalid:9876", line));

@@ -130,8 +130,7 @@ public final class TestAuthority {
     }
 
     static String pem(String label, byte[] der) {
-        String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-        return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
+        return Pem.block(label, der);
     }
 
     private static Path write(Path file, String text) {
