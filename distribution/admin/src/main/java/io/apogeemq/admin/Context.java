@@ -91,10 +91,12 @@ public final class Context {
                                     .orElse("expected one of " + String.join(", ", KEYS)));
         }
         String value = entry.value().strip();
-        if (entry.key().endsWith("Addr") && !ClusterPlan.split(value).stream().allMatch(it -> it.matches("\\p{Graph}+:\\d{1,5}"))) {
- throw new UsageProblem(place + entry.key() + " must be host:port;host:port");
-}
-String earlier = values.put(entry.key(), value);
+        if (entry.key().endsWith("Addr")
+                && !ClusterPlan.split(value).stream()
+                        .allMatch(it -> it.matches("\\p{Graph}+:\\d{1,5}"))) {
+            throw new UsageProblem(place + entry.key() + " must be host:port;host:port");
+        }
+        String earlier = values.put(entry.key(), value);
         if (earlier != null && !earlier.equals(value)) {
             throw new UsageProblem(place + entry.key() + " is set a second time; keep one");
         }
@@ -102,6 +104,12 @@ String earlier = values.put(entry.key(), value);
 
     public Path file() {
         return file;
+    }
+
+    /** What {@code --context} takes to mean this one. */
+    String name() {
+        return (file.endsWith(FILE_NAME) && file.getParent() != null ? file.getParent() : file)
+                .toString();
     }
 
     /** The folder of the file, to which its paths are relative. */

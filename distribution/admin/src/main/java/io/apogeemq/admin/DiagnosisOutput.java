@@ -34,7 +34,8 @@ public final class DiagnosisOutput {
         return OptionTexts.value("language", "language of the sentences, en or zh (default: en)");
     }
 
-    public void answer(Diagnosis diagnosis) {
+    public void answer(Diagnosis found) {
+        Diagnosis diagnosis = call.context().map(it -> inContext(found, it)).orElse(found);
         call.answer(diagnosis.json(language), out -> print(out, diagnosis));
         call.exitWith(diagnosis.verdict().exitCode());
     }
@@ -44,6 +45,16 @@ public final class DiagnosisOutput {
         var text = new ByteArrayOutputStream();
         print(new EscapingOutput(new PrintStream(text, true, StandardCharsets.UTF_8)), diagnosis);
         return text.toString(StandardCharsets.UTF_8);
+    }
+
+    /** A remedy's command needs the credentials and the CA too. */
+    private static Diagnosis inContext(Diagnosis found, Context context) {
+        return new Diagnosis(
+                found.findings().stream()
+                        .map(it -> it.inContext(context.name(), context.nameServers()))
+                        .toList(),
+                found.omitted(),
+                found.unchecked());
     }
 
     private void print(PrintStream out, Diagnosis diagnosis) {

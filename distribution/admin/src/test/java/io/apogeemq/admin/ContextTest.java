@@ -49,6 +49,23 @@ class ContextTest {
     }
 
     @Test
+    void theCommandOfARemedyNamesTheContext() throws IOException {
+        try (GuardedBroker broker = new GuardedBroker(folder)) {
+            broker.createOrders();
+            broker.done("updateSubGroup -c DefaultCluster -g billing -s false");
+
+            String out =
+                    broker.run(
+                                    "explainConsumer -g billing --context "
+                                            + write("namesrvAddr=" + broker.nameServer()))
+                            .out();
+
+            assertTrue(out.contains("mqadmin updateSubGroup --context " + folder + " "), out);
+            assertFalse(out.contains(" -n "), out);
+        }
+    }
+
+    @Test
     void itsControllersDoNotGoWithOtherNameServers() throws IOException {
         String context = write("namesrvAddr=a.invalid:9876", "controllerAddr=a.invalid:9878");
 
@@ -60,7 +77,12 @@ class ContextTest {
 
     @Test
     void aMistakeNamesItsLineButQuotesNothing() throws IOException {
-        for (String line : List.of("hush", "tlsClientTrustCertPth=hush", "namesrvAddr=hush:1", "controllerAddr=hush")) {
+        for (String line :
+                List.of(
+                        "hush",
+                        "tlsClientTrustCertPth=hush",
+                        "namesrvAddr=hush:1",
+                        "controllerAddr=hush")) {
             CommandLineRun run =
                     CommandLineRun.of(
                             "doctor", "--context", write("namesrvAddr=a.invalid:9876", line));

@@ -65,6 +65,20 @@ public record Finding(
         return new Finding(kind, variant, severity, about, facts, words);
     }
 
+    /** The same finding, with a command that names a context in place of that context's NameServers. */
+    public Finding inContext(String context, String nameServers) {
+        if (arguments.isEmpty()) {
+            return this;
+        }
+        List<String> words = new ArrayList<>(arguments);
+        int option = Collections.indexOfSubList(words, List.of("-n", nameServers));
+        if (option >= 0) {
+            words.subList(option, option + 2).clear();
+        }
+        words.addAll(1, List.of("--context", context));
+        return new Finding(kind, variant, severity, about, facts, words);
+    }
+
     private String sentence(String part, Locale language) {
         Map<String, Fact> all = new HashMap<>(facts);
         all.put("group", new Fact.Text(about.group()));
