@@ -239,6 +239,16 @@ public final class BrokerServer implements AutoCloseable {
         roles.usePeers(nameServers, controllers);
     }
 
+    /**
+     * Call before a planned {@link #close}. An elected master lets a slave take over, and passes the
+     * requests of its clients on to it. Blocks for four seconds at most.
+     */
+    public void handOver() {
+        if (isStarted && !closed.get()) {
+            roles.handOver();
+        }
+    }
+
     /** Unregisters, completes requests in flight, and closes the store. */
     @Override
     public void close() {

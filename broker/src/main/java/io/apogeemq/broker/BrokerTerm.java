@@ -43,6 +43,8 @@ import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.registration.NamesrvRegistration;
 import io.apogeemq.broker.registration.RegistrationFeature;
+import io.apogeemq.broker.relay.Relay;
+import io.apogeemq.broker.relay.RelayFeature;
 import io.apogeemq.broker.repair.RepairFeature;
 import io.apogeemq.broker.replication.FollowerFeature;
 import io.apogeemq.broker.replication.MemberStore;
@@ -96,6 +98,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final RegistrationFeature registration;
     private final MetricsFeature metrics;
     private volatile BrokerConfig config; // with the changes made at run time; written by: admin
+    private boolean keepsStore; // for the next term
 
     /**
      * Builds the features without serving yet.
@@ -107,6 +110,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
      * @param duty whether a master is a standby, or was one until now
      * @param roles takes a role that an operator sets
      * @param before a slave's term over the same store, after its {@link #leave}
+     * @param openPorts if the last term has left them open
      */
     BrokerTerm(
             BrokerConfig inRole,
@@ -116,11 +120,13 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             VitalsRequests vitals,
             Leadership leadership,
             Optional<Election> election,
+            Optional<Relay> relay,
             StoreChanges storeChanges,
             Site.Duty duty,
             SiteChanges siteChanges,
             RoleChange.Broker roles,
             Optional<BrokerTerm> before,
+            Optional<ClientPorts> openPorts,
             Machine machine) {
         config = inRole;
         LiveConfig live =
@@ -142,6 +148,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         try {
             limitMessageSize(); // a store that was opened again has the limit of the start
             var takeover = Takeover.of(host, leadership, store.isIncomplete());
+            var relaying =
+                    relay.map(it -> new RelayFeature(host, it, leadership.epoch(), this::replicas));
 
             // Tables
             var changeAcks = new ChangeAcks(host.store(), this::replicas, host.scheduler());
@@ -228,7 +236,9 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
 
             // Clients come last and leave first. Nothing below declares a request.
             host.onStart(store.lender()::close);
-            ports = new ClientPorts(host, config.bindAddress());
+            relaying.ifPresent(it -> host.onStart(it::start));
+            relaying.ifPresent(it -> host.onStop("handlers", () -> endHandlers(it)));
+            ports = new ClientPorts(host, config.bindAddress(), openPorts);
             host.onStart(follower::start);
             registration =
                     new RegistrationFeature(
@@ -341,6 +351,12 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
 
     /** Stops a slave's features, but keeps the connections of its clients for the next term. */
     void leave() {
+        keepsStore = true;
+        leaveStore();
+    }
+
+    /** Stops the features, so that the store can close. The relay goes on serving producers. */
+    void leaveStore() {
         ports.passOn();
         host.close();
     }
@@ -348,6 +364,16 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     void usePeers(String nameServers, String controllers) {
         host.live().setUnsaved(BrokerConfigKeys.NAMESRV_ADDR, nameServers);
         host.live().setUnsaved(ReplicationKeys.CONTROLLER_ADDR, controllers);
+    }
+
+    private void endHandlers(RelayFeature relaying) {
+        if (!keepsStore) {
+            relaying.end();
+        }
+    }
+
+    Optional<ClientPorts> openPorts() {
+        return Optional.of(ports).filter(ClientPorts::isOpen);
     }
 
     /** Unregisters, completes requests in flight, and stops all features. */

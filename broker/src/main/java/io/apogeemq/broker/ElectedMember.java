@@ -12,6 +12,7 @@ import io.apogeemq.broker.failover.RoleKeeper;
 import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.failover.Stall;
 import io.apogeemq.broker.failover.StartingMembers;
+import io.apogeemq.broker.relay.Relay;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.remoting.machine.Machine;
@@ -34,6 +35,7 @@ final class ElectedMember implements RoleKeeper.Broker {
     private final MemberStore store;
     private final LogEpochs epochs;
     private final RoleKeeper keeper;
+    private final Relay relay;
     private final StartingMembers starting;
     private final Stall flushing;
     private final Stall changing;
@@ -56,6 +58,7 @@ final class ElectedMember implements RoleKeeper.Broker {
         this.epochs = new LogEpochs(files, config.store().rootDir());
         this.starting = new StartingMembers(config.identity(), failover, files, machine);
         this.keeper = new RoleKeeper(config.identity(), failover, this, files, machine);
+        this.relay = new Relay(keeper, machine);
     }
 
     /** Once the store is open, the role keeper speaks for this broker. */
@@ -65,6 +68,10 @@ final class ElectedMember implements RoleKeeper.Broker {
 
     RoleKeeper keeper() {
         return keeper;
+    }
+
+    Relay relay() {
+        return relay;
     }
 
     LogEpochs epochs() {

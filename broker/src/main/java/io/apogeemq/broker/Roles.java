@@ -8,6 +8,8 @@ import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.failover.Leadership;
+import io.apogeemq.broker.failover.RoleKeeper;
+import io.apogeemq.broker.feature.ClientPorts;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.repair.OtherMembers;
 import io.apogeemq.broker.replication.MemberStore;
@@ -201,10 +203,18 @@ final class Roles implements AutoCloseable {
                 asked.promotion().filter(it -> from.isStandby() && isSameRole);
         Transition transition = from.to(next, promoted.isPresent(), asked.change().isPresent());
         Optional<BrokerTerm> before = term().filter(it -> transition == Transition.IN_PLACE);
-        before.ifPresentOrElse(BrokerTerm::leave, this::closeTerm);
+        if (before.isPresent()) {
+            term.leave();
+        } else if (keepsProducers(from)) {
+            term.leaveStore();
+        } else {
+            closeTerm();
+        }
         wanted.updateAndGet(it -> Wanted.only(it.role())); // also what was repeated meanwhile
         if (transition != Transition.IN_PLACE) {
-            store.lender().open(config.bindAddress(), settings);
+            if (openPorts().isEmpty()) {
+                store.lender().open(config.bindAddress(), settings);
+            }
             store.close();
             if (transition == Transition.CHANGE_STORE) {
                 asked.change().orElseThrow().apply();
@@ -239,6 +249,24 @@ final class Roles implements AutoCloseable {
                 before,
                 promoted);
         term.start();
+    }
+
+    /** A master that was replaced by surprise has sends in flight, which only a closed connection ends. */
+    private boolean keepsProducers(RoleState from) {
+        return from.phase() != Phase.FAILED
+                && term != null
+                && elected.map(ElectedMember::keeper)
+                        .filter(RoleKeeper::movesAsPlanned)
+                        .filter(
+                                it ->
+                                        !from.isMaster()
+                                                || it.hasResignedFrom(
+                                                        from.role().leadership().epoch()))
+                        .isPresent();
+    }
+
+    private Optional<ClientPorts> openPorts() {
+        return term().flatMap(BrokerTerm::openPorts);
     }
 
     private void buildTerm(
@@ -283,11 +311,13 @@ final class Roles implements AutoCloseable {
                 vitals,
                 leadership,
                 elected.map(ElectedMember::election),
+                elected.map(ElectedMember::relay),
                 changes,
                 duty,
                 changes,
                 (kind, id) -> assign(new Role(kind, id, byConfiguration)),
                 before,
+                openPorts(),
                 machine);
     }
 
@@ -383,11 +413,16 @@ final class Roles implements AutoCloseable {
                 .ifPresent(it -> it.usePeers(nameServers, controllers));
     }
 
+    void handOver() {
+        elected.ifPresent(it -> it.keeper().handOver());
+    }
+
     @Override
     public void close() {
         elected.ifPresent(it -> it.keeper().close());
         roleThread.close();
         closeTerm();
+        elected.ifPresent(it -> it.relay().close());
         store.lender().close();
         store.close();
     }

@@ -12,10 +12,15 @@ import java.util.List;
  * @param controllers {@code host:port} each
  * @param silenceLimit a master that the controller has not heard from for so long has failed
  * @param priority if logs are equal, the member with the lowest number leads
+ * @param isPreferred whether the lead returns to this broker
  * @param identityFile where the id of this broker is kept
  */
 public record FailoverConfig(
-        List<String> controllers, Duration silenceLimit, int priority, Path identityFile) {
+        List<String> controllers,
+        Duration silenceLimit,
+        int priority,
+        boolean isPreferred,
+        Path identityFile) {
 
     /** How often a broker tells the controller that it is alive. */
     static final Duration HEARTBEAT = Duration.ofMillis(300);
@@ -26,6 +31,7 @@ public record FailoverConfig(
                 values.addresses(ReplicationKeys.CONTROLLER_ADDR),
                 values.duration(ReplicationKeys.CONTROLLER_HEART_BEAT_TIMEOUT),
                 values.intOf(ReplicationKeys.BROKER_ELECTION_PRIORITY),
+                values.bool(ReplicationKeys.PREFERRED_MASTER),
                 storeDir.resolve("brokerIdentity"));
     }
 

@@ -19,6 +19,7 @@ import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
+import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.controller.GetReplicaInfoRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateSet;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * every 300 ms   heartbeat ──▶ the answer names the master and its epoch
  *   this broker, a new epoch     lead
- *   this broker, as before       renew the lease; report changes of the in-sync set
+ *   this broker, as before       renew the lease; report changes of the in-sync set; resign if it is time
  *   another broker               follow it
  *   nobody                       ask for an election
  * </pre>
@@ -56,6 +58,8 @@ public final class RoleKeeper implements AutoCloseable {
 
     /** Most brokers have their role by then. */
     private static final Duration FIRST_REPORT = Duration.ofSeconds(2);
+
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(4);
 
     /** The broker whose role this is. Only {@link #markOutdated} waits. */
     public interface Broker {
@@ -120,15 +124,20 @@ public final class RoleKeeper implements AutoCloseable {
     private final ControllerClient controller;
     private final Membership membership;
     private final HandOver handOver;
+    private final LeadReturn leadReturn;
+    private final Resignation resignation;
+    private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
     private final Clock clock;
     private final Loop thread;
     private volatile boolean isWoken = true;
     private volatile boolean isClosing;
+    private volatile boolean isStopping;
 
     // written by: heartbeat
     private volatile Optional<Master> master = Optional.empty();
     private volatile int leadingEpoch; // 0: a slave
     private volatile boolean hasUncleanRival;
+    private volatile boolean hasPreferred; // stays set: a restarted controller may not know it
     private volatile long leaseFromNanos; // when the last heartbeat was sent that named this master
 
     // confined to heartbeat
@@ -155,6 +164,8 @@ public final class RoleKeeper implements AutoCloseable {
         this.leaseFromNanos = clock.nanoTime() - config.leaseNanos();
         this.reportDueNanos = clock.nanoTime() + FIRST_REPORT.toNanos();
         this.handOver = new HandOver(clock);
+        this.leadReturn = new LeadReturn(clock);
+        this.resignation = new Resignation(broker, clock);
         this.client = machine.client();
         this.controller = new ControllerClient(client, config.controllers(), clock);
         this.membership =
@@ -193,6 +204,27 @@ public final class RoleKeeper implements AutoCloseable {
         return handOver.isExpected();
     }
 
+    /** Whether the lead of this replica set moves without a failure, so that old routes are usual. */
+    public boolean movesAsPlanned() {
+        return hasPreferred || isStopping;
+    }
+
+    /** Whether this broker is the master of that epoch, and has not resigned. Hot. */
+    public boolean takesMessagesIn(int epoch) {
+        return leadingEpoch == epoch && !hasResignedFrom(epoch);
+    }
+
+    public boolean hasResignedFrom(int epoch) {
+        return resignation.isFrom(epoch);
+    }
+
+    /** Waits until another member leads, if one can. This broker is not elected again. */
+    public void handOver() {
+        isStopping = true;
+        wake();
+        clock.awaitEnd(handedOver, STOP_TIMEOUT);
+    }
+
     private long turn() {
         long now = clock.nanoTime();
         if (!isWoken && dueNanos - now > 0) {
@@ -200,6 +232,7 @@ public final class RoleKeeper implements AutoCloseable {
         }
         isWoken = false;
         dueNanos = now + FailoverConfig.HEARTBEAT.toNanos();
+        resignation.withdrawIfOverdue(leadingEpoch);
         try {
             if (!isRegistered) {
                 id = membership.register(broker);
@@ -231,6 +264,10 @@ public final class RoleKeeper implements AutoCloseable {
     }
 
     private void problem(Exception e) {
+        leadReturn.interrupt();
+        if (isStopping && !hasLease(leadingEpoch)) {
+            handedOver.complete(null); // it is a slave, or the controllers are gone
+        }
         String text = String.valueOf(e.getMessage());
         broker.failingTasks().failed(TASK, text);
         reportWaiting(text);
@@ -262,6 +299,8 @@ public final class RoleKeeper implements AutoCloseable {
 
     private void heartbeat() throws IOException {
         long sent = clock.nanoTime();
+        boolean hasResigned = hasResignedFrom(leadingEpoch);
+        boolean isLeaving = isStopping && (leadingEpoch == 0 || hasResigned);
         ControllerHeartbeatRequestHeader header =
                 new ControllerHeartbeatRequestHeader(
                         new BrokerHeartbeatRequestHeader(
@@ -274,15 +313,24 @@ public final class RoleKeeper implements AutoCloseable {
                                 broker.confirmedOffset(),
                                 config.silenceLimit().toMillis(),
                                 config.priority()),
-                        broker.condition(),
+                        isLeaving ? Condition.LEAVING : broker.condition(),
                         true,
                         Room.valueOf(broker.room().name()),
-                        broker.slaves(leadingEpoch).map(Slaves::eligible).orElse(Set.of()));
+                        broker.slaves(leadingEpoch).map(Slaves::eligible).orElse(Set.of()),
+                        config.isPreferred(),
+                        hasResignedFrom(broker.epoch()));
         controller.tellOthers(RequestCode.BROKER_HEARTBEAT, header);
         Optional<Decision> answered =
                 Decision.read(controller.call(RequestCode.BROKER_HEARTBEAT, header, NO_BODY));
+        if (hasResigned) { // asks for the election, instead of waiting for the controller's next
+                           // look
+            answered = answered.filter(it -> it.master().masterEpoch() != leadingEpoch);
+        }
         Decision now = answered.isPresent() ? answered.get() : elect();
         requireOurs(now.master());
+        if (now.header().hasPreferred()) {
+            hasPreferred = true;
+        }
         if (now.master().masterBrokerId() == id) {
             if (answered.isPresent()) { // other answers are given also while an election runs
                 leaseFromNanos = sent;
@@ -301,7 +349,11 @@ public final class RoleKeeper implements AutoCloseable {
                     it ->
                             handOver.onAnswer(
                                     it.header().canHandOver(), !others(it.inSync()).isEmpty()));
+            if (answered.isPresent() && slaves.isPresent()) {
+                resignIfDue(now, slaves.get());
+            }
         } else {
+            leadReturn.interrupt();
             leadingEpoch = 0;
             master =
                     Optional.of(
@@ -309,8 +361,35 @@ public final class RoleKeeper implements AutoCloseable {
                                     now.master().masterAddress(),
                                     now.master().masterEpoch(),
                                     now.master().forcedEpoch()));
-            broker.follow(id);
+            if (isLeaving) { // a new role would only delay the stop
+                handedOver.complete(null);
+            } else {
+                broker.follow(id);
+            }
         }
+    }
+
+    private void resignIfDue(Decision now, Slaves slaves) {
+        if (isStopping) {
+            Set<Long> successors = others(now.inSync());
+            successors.removeAll(now.header().absent());
+            successors.removeAll(slaves.eligible());
+            if (successors.isEmpty()) {
+                handedOver.complete(null);
+            } else {
+                resign("this broker stops");
+            }
+        } else if (!now.header().canReturn()) {
+            leadReturn.interrupt();
+        } else if (leadReturn.tryBegin(now.master().reason() == ElectionReason.FIRST)) {
+            resign("the preferred master is in sync");
+        }
+    }
+
+    private void resign(String why) {
+        log.info("handing over the lead broker={} why={}", identity.brokerName(), why);
+        resignation.begin(leadingEpoch);
+        wake();
     }
 
     private Decision elect() throws IOException {

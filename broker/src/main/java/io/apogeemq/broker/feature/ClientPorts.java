@@ -9,6 +9,7 @@ import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.remoting.transport.ConnectionOptions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The ports on which the declared requests are served. A slave passes them on to its next role with
@@ -17,7 +18,6 @@ import java.util.List;
  * <p>Threads: one at a time.
  */
 public final class ClientPorts implements AutoCloseable {
-    private static final Lasting<Server> SERVER = new Lasting<>();
     private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
 
     private final Server server;
@@ -25,13 +25,14 @@ public final class ClientPorts implements AutoCloseable {
     private boolean isClosed;
 
     /** Call after the last request is declared. */
-    public ClientPorts(FeatureHost host, String bindAddress) {
+    public ClientPorts(FeatureHost host, String bindAddress, Optional<ClientPorts> passedOn) {
         ProcessorTable requests = host.requests();
         ConnectionListener listener = new Disconnects(host);
         ServerConfig config = config(bindAddress, host.identity().port());
-        server = SERVER.in(host, () -> host.machine().server(config, requests, listener));
-        host.onStart(
-                host.hasPredecessor() ? () -> server.serve(requests, listener) : server::start);
+        server =
+                passedOn.map(it -> it.server)
+                        .orElseGet(() -> host.machine().server(config, requests, listener));
+        host.onStart(passedOn.isPresent() ? () -> server.serve(requests, listener) : server::start);
         host.onStop("server", this::closeUnlessPassedOn);
     }
 
@@ -56,6 +57,10 @@ public final class ClientPorts implements AutoCloseable {
     /** Keeps the ports open when the host is closed. */
     public void passOn() {
         isPassedOn = true;
+    }
+
+    public boolean isOpen() {
+        return !isClosed;
     }
 
     private void closeUnlessPassedOn() {

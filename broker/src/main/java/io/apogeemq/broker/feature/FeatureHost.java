@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -45,6 +46,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class FeatureHost implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FeatureHost.class);
+
+    /** Begins the remark of a request that only a master takes, and that had no effect. */
+    public static final String IS_SLAVE = "this broker is a slave: ";
 
     private static final int ADMIN_THREADS = 4;
     private static final int COLD_READ_THREADS = 4;
@@ -73,6 +77,9 @@ public final class FeatureHost implements AutoCloseable {
     private final List<Consumer<Connection>> disconnects = new ArrayList<>();
     private final List<PeriodicTask> periodic = new ArrayList<>();
     private boolean hasPorts;
+    private BiFunction<Integer, RequestProcessor, RequestProcessor> wrapper =
+            (code, handler) -> handler;
+    private volatile boolean isClosed;
 
     /**
      * @param store open, but without new messages until {@link #start}
@@ -234,13 +241,20 @@ public final class FeatureHost implements AutoCloseable {
         if (!isAmong(roles)) {
             requests.on(
                     code,
-                    isStandby ? FeatureHost::refuseAsStandby : FeatureHost::refuseAsSlave,
+                    wrapper.apply(
+                            code,
+                            isStandby ? FeatureHost::refuseAsStandby : FeatureHost::refuseAsSlave),
                     permission);
         } else if (thread == RunsOn.IO) {
-            requests.on(code, handler.orElseThrow(), permission);
+            requests.on(code, wrapper.apply(code, handler.orElseThrow()), permission);
         } else {
-            requests.on(code, handler.orElseThrow(), permission, admin);
+            requests.on(code, wrapper.apply(code, handler.orElseThrow()), permission, admin);
         }
+    }
+
+    /** Declares what stands between the guard and the handler of each code that is declared later. */
+    public void wrapHandlers(BiFunction<Integer, RequestProcessor, RequestProcessor> around) {
+        wrapper = around;
     }
 
     /** Declares where the times of all requests are recorded. */
@@ -266,7 +280,7 @@ public final class FeatureHost implements AutoCloseable {
     public static void refuseAsSlave(RemotingCommand request, Reply reply) {
         reply.fail(
                 ResponseCode.SERVICE_NOT_AVAILABLE,
-                "this broker is a slave: only its master takes this request");
+                IS_SLAVE + "only its master takes this request");
     }
 
     /** Guards a handler that would show messages which the next master may lack. */
@@ -311,10 +325,17 @@ public final class FeatureHost implements AutoCloseable {
     ProcessorTable requests() {
         hasPorts = true;
         // Sends only stage their messages: those of one read of a connection are written together.
-        return (isMaster ? requests.beforeAnswers(store::publish) : requests).build();
+        return (isMaster ? requests.beforeAnswers(this::publish) : requests).build();
     }
 
-    void disconnected(Connection connection) {
+    private void publish() {
+        if (!isClosed) { // the ports may outlast the store
+            store.publish();
+        }
+    }
+
+    /** Lets the features forget a connection. Call on its io thread. */
+    public void disconnected(Connection connection) {
         disconnects.forEach(listener -> listener.accept(connection));
     }
 
@@ -326,5 +347,6 @@ public final class FeatureHost implements AutoCloseable {
     @Override
     public void close() {
         lifecycle.stop();
+        isClosed = true;
     }
 }

@@ -445,7 +445,7 @@ final class InSyncSet implements Replicas, Slaves {
                 : Optional.of(
                         new RequestRefused(
                                 ResponseCode.SYSTEM_ERROR,
-                                "in-sync replicas not enough: "
+                                TOO_FEW
                                         + members
                                         + " of minInSyncReplicas '"
                                         + config.minCopies()

@@ -12,16 +12,19 @@ import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
  * The live members of a group at one moment, and the election that follows from the state of their
  * stores. An outdated store leads only if an operator names it. A member that is short of disk space
- * leaves the lead to one with room.
+ * leaves the lead to one with room. A master that yields is replaced by the preferred member.
  *
  * <p>The command expresses that with the model's three conditions, so that controllers of different
  * releases decide it alike: LEAVING is never elected, RECOVERING only if nobody is READY.
@@ -36,16 +39,30 @@ final class Candidates {
     private final List<LiveMember> live;
     private final Map<Long, Room> rooms = new HashMap<>();
     private final SortedSet<Long> outdated = new TreeSet<>();
+    private final Set<Long> preferred = new HashSet<>(); // also those that are down
+    private final Map<Long, Integer> yieldedEpochs = new HashMap<>();
+    private final Set<Long> notFollowing = new HashSet<>();
 
     Candidates(BrokerGroup group, Heartbeats heartbeats, long leadingSinceNanos) {
         this.group = group;
         this.live = heartbeats.forElection(group, leadingSinceNanos);
         live.forEach(member -> heartbeats.latest(group.name(), member.id()).ifPresent(this::note));
+        for (long id : group.members().keySet()) {
+            if (heartbeats.latest(group.name(), id).filter(it -> it.isPreferred()).isPresent()) {
+                preferred.add(id);
+            }
+        }
     }
 
     private void note(ControllerHeartbeatRequestHeader heartbeat) {
         long id = heartbeat.broker().brokerId();
         rooms.put(id, heartbeat.room());
+        if (heartbeat.yields()) {
+            yieldedEpochs.put(id, heartbeat.broker().epoch());
+        }
+        if (id == group.master()) {
+            notFollowing.addAll(heartbeat.eligible());
+        }
         // An operator has just named such a master.
         if (heartbeat.condition() == ControllerHeartbeatRequestHeader.Condition.OUTDATED
                 && id != group.master()) {
@@ -55,12 +72,34 @@ final class Candidates {
 
     /** Whether a member other than this one could lead, and has room. */
     boolean canTakeOverFrom(long id) {
+        return live.stream().anyMatch(it -> it.id() != id && canTakeOver(it));
+    }
+
+    private boolean canTakeOver(LiveMember member) {
+        return isInSync(member, Condition.READY) && rooms.get(member.id()) == Room.AMPLE;
+    }
+
+    boolean hasPreferred() {
+        return !preferred.isEmpty();
+    }
+
+    /** The preferred member, if it should lead and could. A master that an operator has chosen stays. */
+    Optional<Long> returnsTo() {
+        boolean isChosen =
+                group.reason() == ElectionReason.OPERATOR
+                        || group.reason() == ElectionReason.FORCED;
+        if (isChosen || preferred.contains(group.master())) {
+            return Optional.empty();
+        }
         return live.stream()
-                .anyMatch(
-                        it ->
-                                it.id() != id
-                                        && isInSync(it, Condition.READY)
-                                        && rooms.get(it.id()) == Room.AMPLE);
+                .filter(this::canTakeOver)
+                .map(LiveMember::id)
+                .filter(id -> preferred.contains(id) && !notFollowing.contains(id))
+                .findFirst();
+    }
+
+    private boolean hasYielded(long id, int epoch) {
+        return Objects.equals(yieldedEpochs.get(id), epoch);
     }
 
     /** Whether this member would be replaced as master for lack of disk space. */
@@ -83,6 +122,16 @@ final class Candidates {
 
     /** The election of the best member. */
     ElectMaster best(boolean allowsUnclean) {
+        Optional<Long> successor = returnsTo();
+        if (successor.isPresent() && hasYielded(group.master(), group.epoch())) {
+            return new ElectMaster(
+                    group.name(),
+                    successor.get(),
+                    false,
+                    live,
+                    new TreeSet<>(),
+                    ElectionReason.MASTER_LEFT);
+        }
         return new ElectMaster(
                 group.name(),
                 BrokerGroup.NO_BROKER,
@@ -129,7 +178,8 @@ final class Candidates {
         for (LiveMember member : live) {
             boolean hasHandedOver =
                     group.reason() == ElectionReason.MASTER_LEFT
-                            && rooms.get(member.id()) == Room.SHORT;
+                            && (rooms.get(member.id()) == Room.SHORT
+                                    || hasYielded(member.id(), group.epoch() - 1));
             if (member.condition() != Condition.LEAVING && !hasHandedOver) {
                 absent.remove(member.id());
             }

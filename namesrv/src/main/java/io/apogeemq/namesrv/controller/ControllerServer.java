@@ -220,6 +220,15 @@ public final class ControllerServer implements AutoCloseable {
         return part;
     }
 
+    /** Call before a planned stop: if this controller leads, another takes over without a pause. */
+    public void handOver() {
+        synchronized (started) {
+            if (monitor != null) {
+                member.handOver();
+            }
+        }
+    }
+
     /** Stops serving; if this was the leader the others elect a new one. */
     @Override
     public void close() {

@@ -16,6 +16,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ApplyBrokerIdRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
@@ -236,7 +237,15 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 GroupAnswers.master(group),
                 candidates.canTakeOverFrom(group.master()),
                 candidates.absent(),
-                allowsUnclean.getAsBoolean() ? group.members().keySet() : Set.of());
+                allowsUnclean.getAsBoolean() ? group.members().keySet() : Set.of(),
+                candidates.hasPreferred(),
+                candidates.returnsTo().isPresent());
+    }
+
+    /** What tools learn about a group. */
+    SyncStateData.Group replicas(BrokerGroup group) {
+        return GroupAnswers.replicas(
+                group, heartbeats, candidates(group).returnsTo().map(group::address).orElse(""));
     }
 
     private Candidates candidates(BrokerGroup group) {

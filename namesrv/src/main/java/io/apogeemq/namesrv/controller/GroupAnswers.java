@@ -57,7 +57,8 @@ final class GroupAnswers {
     }
 
     /** While the master runs, members that are merely eligible are not shown as in sync. */
-    static SyncStateData.Group replicas(BrokerGroup group, Heartbeats heartbeats) {
+    static SyncStateData.Group replicas(
+            BrokerGroup group, Heartbeats heartbeats, String returnsTo) {
         Set<Long> eligible =
                 heartbeats
                         .latest(group.name(), group.master())
@@ -82,6 +83,7 @@ final class GroupAnswers {
                 group.reason(),
                 group.inSyncEpoch(),
                 inSync,
-                others);
+                others,
+                returnsTo);
     }
 }

@@ -348,10 +348,7 @@ final class GroupProcessor {
                     for (String brokerName : wantsAll ? state.groups().keySet() : brokerNames) {
                         state.group(brokerName)
                                 .ifPresent(
-                                        group ->
-                                                groups.put(
-                                                        brokerName,
-                                                        GroupAnswers.replicas(group, heartbeats)));
+                                        group -> groups.put(brokerName, elections.replicas(group)));
                     }
                     reply.succeedWith(new SyncStateData(groups));
                 });

@@ -138,6 +138,10 @@ public final class Guard implements AutoCloseable {
         parents = current;
     }
 
+    long nowMillis() {
+        return clock.millis();
+    }
+
     String parentOf(String lightQueue) {
         return parents.apply(lightQueue);
     }

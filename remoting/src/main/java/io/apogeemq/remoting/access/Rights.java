@@ -9,6 +9,8 @@ import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Sender.Proof;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.Forwarded;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -97,6 +99,14 @@ public final class Rights {
         if (change != null) {
             change.note(name, value);
         }
+    }
+
+    /** The sender at this address, for another server that is to check the same request. */
+    public Forwarded forwarded(InetAddress from) {
+        return sender.secret() == null
+                ? new Forwarded(from.getHostAddress(), user(), "", "")
+                : Forwarded.signed(
+                        from.getHostAddress(), user(), sender.secret().reveal(), guard.nowMillis());
     }
 
     /** The name of the user or server; empty if there is none. */

@@ -9,6 +9,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.chrono.HijrahDate;
@@ -20,7 +21,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The client for which the gRPC gateway makes a request, as additional fields of its header. Such a
+ * The client for which the gRPC gateway or a slave makes a request, as additional fields of its header. Such a
  * request has the rights of that client, never those of the gateway. ApogeeMQ only.
  *
  * <p>The SDKs sign nothing but a date, so whoever has seen a signature can use it until that date is
@@ -69,6 +70,17 @@ public record Forwarded(String address, String accessKey, String dateTime, Strin
                                 in.stringOr(SIGNATURE, "")));
     }
 
+    /** A client that has proven this secret in another way. */
+    public static Forwarded signed(
+            String address, String accessKey, String secret, long nowMillis) {
+        String now = Instant.ofEpochSecond(nowMillis / 1000).toString();
+        return new Forwarded(
+                address,
+                accessKey,
+                now,
+                HexFormat.of().formatHex(hmac(secret.getBytes(UTF_8), now)));
+    }
+
     /** Adds the fields to a header. */
     public void write(HeaderWriter out) {
         out.put(ADDRESS, address);
@@ -93,12 +105,18 @@ public record Forwarded(String address, String accessKey, String dateTime, Strin
     /** The same for a secret in UTF-8. */
     public boolean isSignedWith(byte[] secret) {
         try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(secret, ALGORITHM));
             return MessageDigest.isEqual(
-                    mac.doFinal(dateTime.getBytes(UTF_8)), HexFormat.of().parseHex(signature));
+                    hmac(secret, dateTime), HexFormat.of().parseHex(signature));
         } catch (IllegalArgumentException e) { // an empty secret, or no hexadecimal digits
             return false;
+        }
+    }
+
+    private static byte[] hmac(byte[] secret, String text) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(secret, ALGORITHM));
+            return mac.doFinal(text.getBytes(UTF_8));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has " + ALGORITHM, e);
         }

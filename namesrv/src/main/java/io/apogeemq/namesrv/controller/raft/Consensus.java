@@ -59,6 +59,9 @@ public interface Consensus extends AutoCloseable {
     /** Removes a member, running or not. May block for seconds. */
     CompletableFuture<Void> removeMember(String id);
 
+    /** Lets another member lead, if this one does and another can. Blocks for up to two seconds. */
+    default void handOver() {}
+
     /** Completes when this member was removed; fails when it can't go on. Closing does neither. */
     CompletableFuture<Void> ended();
 

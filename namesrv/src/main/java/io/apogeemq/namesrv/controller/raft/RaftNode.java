@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -37,6 +39,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
@@ -53,6 +56,7 @@ import org.slf4j.LoggerFactory;
 public final class RaftNode implements Consensus {
     private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
     private static final long PROOF_TIMEOUT_MILLIS = 2_000;
+    private static final long HAND_OVER_MILLIS = 1_000;
     private static final long CHECK_MILLIS = 100;
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(15);
 
@@ -213,6 +217,42 @@ public final class RaftNode implements Consensus {
     @Override
     public CompletableFuture<Void> removeMember(String id) {
         return asLeader(() -> changes.remove(id));
+    }
+
+    @Override
+    public void handOver() {
+        if (isStopping() || !isLeading()) {
+            return;
+        }
+        // In a quiet group a dead member has the whole log too, so Ratis might choose that one.
+        division().getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                .filter(it -> it.getLastRpcElapsedTimeMs() < HAND_OVER_MILLIS)
+                .min(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
+                .ifPresent(it -> handOverTo(RaftPeerId.valueOf(it.getId().getId())));
+    }
+
+    private void handOverTo(RaftPeerId successor) {
+        var request =
+                new TransferLeadershipRequest(
+                        clientId,
+                        server.getId(),
+                        groupId,
+                        nextCall.incrementAndGet(),
+                        successor,
+                        HAND_OVER_MILLIS);
+        try {
+            RaftClientReply reply =
+                    server.transferLeadershipAsync(request)
+                            .orTimeout(2 * HAND_OVER_MILLIS, TimeUnit.MILLISECONDS)
+                            .join();
+            if (!reply.isSuccess()) {
+                throw reply.getException();
+            }
+            log.info("another controller leads now id={}", successor);
+        } catch (IOException | CompletionException e) {
+            log.info(
+                    "no controller has taken over, the others will elect one why={}", e.toString());
+        }
     }
 
     private CompletableFuture<Void> asLeader(Supplier<CompletableFuture<Void>> change) {

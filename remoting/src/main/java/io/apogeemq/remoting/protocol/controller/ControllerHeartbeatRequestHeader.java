@@ -20,13 +20,18 @@ import java.util.stream.Collectors;
  * @param waitsForSyncStateSet as master, the broker acknowledges only what every in-sync member has
  * @param room on its disks
  * @param eligible of a master: ids of members that do not follow it, but stay electable
+ * @param isPreferred the setting {@code preferredMaster}
+ * @param yields as master of its log's epoch, it has stopped taking messages so that the preferred
+ *     member can lead
  */
 public record ControllerHeartbeatRequestHeader(
         BrokerHeartbeatRequestHeader broker,
         Condition condition,
         boolean waitsForSyncStateSet,
         Room room,
-        Set<Long> eligible)
+        Set<Long> eligible,
+        boolean isPreferred,
+        boolean yields)
         implements CommandHeader {
 
     private static final Pattern ID = Pattern.compile("-?[0-9]{1,19}");
@@ -59,13 +64,25 @@ public record ControllerHeartbeatRequestHeader(
         eligible = Set.copyOf(eligible);
     }
 
+    /** Of a broker in a replica set without a preferred master. */
+    public ControllerHeartbeatRequestHeader(
+            BrokerHeartbeatRequestHeader broker,
+            Condition condition,
+            boolean waitsForSyncStateSet,
+            Room room,
+            Set<Long> eligible) {
+        this(broker, condition, waitsForSyncStateSet, room, eligible, false, false);
+    }
+
     public static ControllerHeartbeatRequestHeader read(HeaderFields in) {
         return new ControllerHeartbeatRequestHeader(
                 in.as(BrokerHeartbeatRequestHeader.class),
                 condition(in.stringOr("condition", "")),
                 in.booleanOr("waitsForSyncStateSet", false),
                 room(in.stringOr("room", "")),
-                ids(in.stringOr("eligible", "")));
+                ids(in.stringOr("eligible", "")),
+                in.booleanOr("preferred", false),
+                in.booleanOr("yields", false));
     }
 
     private static Room room(String name) {
@@ -95,6 +112,8 @@ public record ControllerHeartbeatRequestHeader(
         out.put("waitsForSyncStateSet", waitsForSyncStateSet);
         out.put("room", room == Room.TIGHT ? null : room.name());
         putIds(out, "eligible", eligible);
+        out.put("preferred", isPreferred ? "true" : null);
+        out.put("yields", yields ? "true" : null);
     }
 
     static void putIds(HeaderWriter out, String name, Set<Long> ids) {

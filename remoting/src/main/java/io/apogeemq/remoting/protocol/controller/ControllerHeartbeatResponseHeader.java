@@ -11,16 +11,25 @@ import java.util.Set;
  * @param canHandOver whether another member would take over if the master ran short of disk space
  * @param absent members of the in-sync set that are silent or have given up
  * @param uncleanCandidates members that the controller may elect even if they are not in sync
+ * @param hasPreferred whether a member has the setting {@code preferredMaster}
+ * @param canReturn whether that member would be elected if the master yielded now
  */
 public record ControllerHeartbeatResponseHeader(
-        MasterHeader master, boolean canHandOver, Set<Long> absent, Set<Long> uncleanCandidates)
+        MasterHeader master,
+        boolean canHandOver,
+        Set<Long> absent,
+        Set<Long> uncleanCandidates,
+        boolean hasPreferred,
+        boolean canReturn)
         implements CommandHeader {
     public static ControllerHeartbeatResponseHeader read(HeaderFields in) {
         return new ControllerHeartbeatResponseHeader(
                 MasterHeader.read(in),
                 in.booleanOr("canHandOver", false),
                 ControllerHeartbeatRequestHeader.ids(in.stringOr("absent", "")),
-                ControllerHeartbeatRequestHeader.ids(in.stringOr("uncleanCandidates", "")));
+                ControllerHeartbeatRequestHeader.ids(in.stringOr("uncleanCandidates", "")),
+                in.booleanOr("hasPreferred", false),
+                in.booleanOr("canReturn", false));
     }
 
     @Override
@@ -29,5 +38,7 @@ public record ControllerHeartbeatResponseHeader(
         out.put("canHandOver", canHandOver);
         ControllerHeartbeatRequestHeader.putIds(out, "absent", absent);
         ControllerHeartbeatRequestHeader.putIds(out, "uncleanCandidates", uncleanCandidates);
+        out.put("hasPreferred", hasPreferred);
+        out.put("canReturn", canReturn);
     }
 }

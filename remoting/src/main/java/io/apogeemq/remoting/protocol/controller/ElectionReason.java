@@ -8,7 +8,10 @@ public enum ElectionReason implements WireEnum.Renamed {
     FIRST("it won the first election of its replica set", true),
     MASTER_FAILED("the last master ended or was silent", true),
     MASTER_RESTARTED("the last master was started again or removed", true),
-    MASTER_LEFT("the store of the last master failed, hung or ran short of space", true),
+    /** Also a planned change: servers take a name that they don't know for an unclean election. */
+    MASTER_LEFT(
+            "the last master handed over as planned, or its store failed, hung or ran short of space",
+            true),
     OPERATOR("an operator chose it", true),
     FORCED("an operator chose it, though it may lack messages", false),
     UNCLEAN("no member of the in-sync set could lead; it may lack messages", false),

@@ -35,13 +35,35 @@ public record SyncStateData(Map<String, Group> replicasInfoTable) implements Bou
             @Wire.Name("electionReason") @Wire.Sparse ElectionReason reason,
             int syncStateSetEpoch,
             List<Replica> inSyncReplicas,
-            List<Replica> notInSyncReplicas)
+            List<Replica> notInSyncReplicas,
+            @Wire.Sparse
+                    String returnsTo) // address of the preferred member, if it is about to lead
             implements BoundBody {
 
         public Group {
             Objects.requireNonNull(masterAddress, "masterAddress");
             inSyncReplicas = List.copyOf(inSyncReplicas);
             notInSyncReplicas = List.copyOf(notInSyncReplicas);
+        }
+
+        /** A group whose lead stays where it is. */
+        public Group(
+                long masterBrokerId,
+                String masterAddress,
+                int masterEpoch,
+                ElectionReason reason,
+                int syncStateSetEpoch,
+                List<Replica> inSyncReplicas,
+                List<Replica> notInSyncReplicas) {
+            this(
+                    masterBrokerId,
+                    masterAddress,
+                    masterEpoch,
+                    reason,
+                    syncStateSetEpoch,
+                    inSyncReplicas,
+                    notInSyncReplicas,
+                    "");
         }
 
         public static Group read(JsonObject in) {

@@ -1,0 +1,144 @@
+package io.apogeemq.broker.relay;
+
+import io.apogeemq.broker.ack.Replicas;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.Forwarded;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.store.StoreException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Decides whether an elected broker handles a client's request in its present role, or gives it to
+ * the {@link Relay}. Pulls and commits need no relay, since slaves serve them.
+ *
+ * <p>Threads: those of the handlers; {@code role} builds and ends it.
+ */
+public final class RelayFeature {
+    /** All of them run on io threads. */
+    private static final Set<Integer> RELAYED =
+            Set.of(
+                    RequestCode.SEND_MESSAGE,
+                    RequestCode.SEND_MESSAGE_V2,
+                    RequestCode.SEND_BATCH_MESSAGE,
+                    RequestCode.SEND_REPLY_MESSAGE,
+                    RequestCode.SEND_REPLY_MESSAGE_V2,
+                    RequestCode.END_TRANSACTION,
+                    RequestCode.RECALL_MESSAGE,
+                    RequestCode.CONSUMER_SEND_MSG_BACK,
+                    RequestCode.POP_MESSAGE,
+                    RequestCode.NOTIFICATION,
+                    RequestCode.ACK_MESSAGE,
+                    RequestCode.BATCH_ACK_MESSAGE,
+                    RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
+                    RequestCode.LOCK_BATCH_MQ,
+                    RequestCode.UNLOCK_BATCH_MQ);
+
+    /** A new master would refuse messages until its slaves have connected. */
+    private static final Duration WAIT_FOR_SLAVES = Duration.ofMillis(700);
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMinutes(1);
+
+    private final FeatureHost host;
+    private final Relay relay;
+    private final int epoch;
+    private final Supplier<Replicas> replicas;
+    private final Map<Integer, RequestProcessor> handlers =
+            new HashMap<>(); // complete at the start
+    private volatile long startNanos;
+    private volatile boolean isSettled;
+    private volatile boolean hasEnded;
+
+    /** Call before any request is declared. */
+    public RelayFeature(FeatureHost host, Relay relay, int epoch, Supplier<Replicas> replicas) {
+        this.host = host;
+        this.relay = relay;
+        this.epoch = epoch;
+        this.replicas = replicas;
+        host.wrapHandlers(this::around);
+        host.onDisconnect(relay.uses()::forget);
+    }
+
+    /** Call when the handlers work, before the ports serve them. */
+    public void start() {
+        startNanos = host.clock().nanoTime();
+        relay.begin(this);
+    }
+
+    private RequestProcessor around(int code, RequestProcessor handler) {
+        var use = ConnectionUses.Use.of(code);
+        boolean isRelayed = RELAYED.contains(code) && !host.isStandby();
+        handlers.put(code, handler);
+        return (request, reply) -> {
+            relay.uses().note(reply.connection(), use);
+            if (isRelayed && relay.keeper().movesAsPlanned()) {
+                route(request, reply, handler);
+            } else if (hasEnded) {
+                reply.fail(
+                        ResponseCode.SERVICE_NOT_AVAILABLE,
+                        "this broker is changing its role, try again");
+            } else {
+                handler.process(request, reply);
+            }
+        };
+    }
+
+    private void route(RemotingCommand request, Reply reply, RequestProcessor handler)
+            throws Exception {
+        boolean needsRelay = !takesRequests() || relay.isBusyWith(reply.connection());
+        if (needsRelay && canBePassed(request)) {
+            relay.pass(request, reply);
+        } else if (leads()) {
+            handler.process(request, reply);
+        } else {
+            FeatureHost.refuseAsSlave(request, reply);
+        }
+    }
+
+    /** Gateways and other relays look for the master themselves. A held lease ends with its connection. */
+    private static boolean canBePassed(RemotingCommand request) {
+        return !request.fields().has(Forwarded.ADDRESS)
+                && !request.fields().booleanOr("hold", false);
+    }
+
+    private boolean leads() {
+        return host.isMaster() && !hasEnded && relay.keeper().takesMessagesIn(epoch);
+    }
+
+    boolean takesRequests() {
+        if (!leads()) {
+            return false;
+        }
+        if (!isSettled
+                && (replicas.get().shortage().isEmpty()
+                        || host.clock().nanoTime() - startNanos > WAIT_FOR_SLAVES.toNanos())) {
+            isSettled = true;
+        }
+        return isSettled;
+    }
+
+    /** Handles a request that has waited. No read of its connection follows that would publish it. */
+    void handle(RemotingCommand request, Reply reply) {
+        if (!reply.handOver(request, Runnable::run, handlers.get(request.code()))) {
+            reply.fail(ResponseCode.SYSTEM_BUSY, "too many requests are waiting, try again later");
+        }
+        try {
+            host.store().publish();
+        } catch (StoreException notWritten) {
+            reply.connection().close(); // as after a read
+        }
+    }
+
+    /** Lets no more requests reach the handlers, so that the store can close while the ports are open. */
+    public void end() {
+        hasEnded = true;
+        host.clock().awaitEnd(relay.uses().closeAllButProducers(host::disconnected), CLOSE_TIMEOUT);
+    }
+}
