@@ -63,6 +63,7 @@ final class BrokerHost {
     private BrokerServer broker; // null until it is started, and while it stops
     private boolean isConfiguredMaster;
     private boolean isDown = true;
+    private boolean handsOver;
     private int starts;
     private boolean wasRefused;
     private boolean hasLostPages;
@@ -71,13 +72,19 @@ final class BrokerHost {
 
     /** @param settings overrule the usual ones */
     BrokerHost(Timeline time, Network network, Layout layout, int number, String... settings) {
-        this.settings = List.of(settings);
+        this.settings = new ArrayList<>(List.of(settings));
         this.time = time;
         this.network = network;
         this.layout = layout;
         this.ip = "127.0.1." + number;
         this.isConfiguredMaster = number == 1;
         this.disk = new SimulatedDisk(time.random().nextLong());
+    }
+
+    /** As on nodes: one member should lead, and each hands over before it stops. */
+    static void preferLast(List<BrokerHost> members) {
+        members.get(members.size() - 1).settings.add("preferredMaster=true");
+        members.forEach(it -> it.handsOver = true);
     }
 
     String ip() {
@@ -241,7 +248,10 @@ final class BrokerHost {
             broker = null;
             process.run(
                     () -> {
-                        running.close();
+                        if (handsOver) {
+running.handOver();
+}
+running.close();
                         kill(downNanos);
                     });
         }

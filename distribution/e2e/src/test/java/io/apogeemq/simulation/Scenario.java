@@ -32,6 +32,7 @@ final class Scenario {
     private final Administrator administrator;
     private final List<Poppers> poppers;
     private final DrawnKinds kinds;
+    private long faultyTime = FAULTY_TIME;
     private long expiredBelow; // queue offset
 
     private Scenario(Timeline time, boolean drawsKinds) {
@@ -72,18 +73,27 @@ final class Scenario {
      * @param isPrinted whether the logs of all servers are, with simulated times
      */
     static long play(long seed, boolean isPrinted) {
-        return play(seed, isPrinted, false);
+        return play(seed, isPrinted, false, false);
     }
 
     /** The same, but some seeds add {@link DrawnKinds}. None with storage faults does, since retries may expire at once there. */
     static long playWithKinds(long seed, boolean isPrinted) {
-        return play(seed, isPrinted, seed % 5 == 0);
+        return play(seed, isPrinted, seed % 5 == 0, false);
     }
 
-    private static long play(long seed, boolean isPrinted, boolean drawsKinds) {
+    /** The same with faults for so long that the lead returns to its broker in between. */
+    static long playWithPreferredMaster(long seed, boolean isPrinted) {
+        return play(seed, isPrinted, false, true);
+    }
+
+    private static long play(long seed, boolean isPrinted, boolean drawsKinds, boolean hasPreferred) {
         Timeline time = new Timeline(seed);
         SimulationLog output = new SimulationLog(time, isPrinted);
         Scenario scenario = new Scenario(time, drawsKinds);
+if (hasPreferred && scenario.layout.isElected()) {
+BrokerHost.preferLast(scenario.brokers);
+scenario.faultyTime = 3 * FAULTY_TIME;
+}
         try {
             time.run(scenario::run);
             return time.fingerprint();
@@ -92,7 +102,7 @@ final class Scenario {
                     scenario.layout
                             + ": "
                             + e.getCause().getMessage()
-                            + "\n  replay: mvn -pl distribution/e2e -am package -Dsurefire.failIfNoSpecifiedTests=false -Dtest=SimulationTest -Dcrash.seed="
+                            + "\n  replay: mvn -pl distribution/e2e -am package -Dsurefire.failIfNoSpecifiedTests=false -Dtest=" + (hasPreferred ? "PreferredMasterTest" : "SimulationTest") + " -Dcrash.seed="
                             + seed,
                     e.getCause());
         } finally {
@@ -128,7 +138,7 @@ final class Scenario {
                         : Optional.empty();
         stale.ifPresent(it -> it.backUpWithin(FAULTY_TIME));
         new Faults(time, network, layout, brokers, controllers, operator, promises)
-                .play(FAULTY_TIME);
+                .play(faultyTime);
 
         log.info("the faults are over");
         long healedAt = time.now();

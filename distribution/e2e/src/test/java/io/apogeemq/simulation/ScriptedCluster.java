@@ -68,9 +68,14 @@ final class ScriptedCluster {
 
     /** The script begins when the first broker is the master, and the others are in sync. */
     static void play(Layout layout, Consumer<ScriptedCluster> script) {
+play(layout, brokers -> {}, script);
+}
+
+static void play(Layout layout, Consumer<List<BrokerHost>> prepare, Consumer<ScriptedCluster> script) {
         Timeline time = new Timeline(Long.getLong("crash.seed", 1));
         SimulationLog output = new SimulationLog(time, Long.getLong("crash.seed") != null);
         ScriptedCluster cluster = new ScriptedCluster(time, layout);
+prepare.accept(cluster.brokers);
         try {
             time.run(
                     () -> {
@@ -159,13 +164,20 @@ final class ScriptedCluster {
         String name = "P" + (100_000 + sent++);
         return call(
                         broker.address(),
-                        Producers.request(
-                                process.millis(),
-                                0,
-                                MessageProperties.builder().put("UNIQ_KEY", name),
-                                name))
+                        message(name))
                 .filter(it -> it.code() == ResponseCode.SUCCESS)
                 .map(it -> Long.parseLong(it.fields().requireString("msgId").substring(16), 16));
+    }
+
+    /** Returns the name of the message. */
+    String sendOneWay(BrokerHost broker) {
+        String name = "P" + (100_000 + sent++);
+        client.oneway(broker.address(), message(name));
+        return name;
+    }
+
+    private RemotingCommand message(String name) {
+        return Producers.request(process.millis(), 0, MessageProperties.builder().put("UNIQ_KEY", name), name);
     }
 
     /** The consumer pulls a few times, enough to follow a redirect and commit all. */
