@@ -32,7 +32,9 @@ public record ClusterPlan(List<String> nodes, int replicaSets) {
     /** Replica sets are named by letters. */
     static final int MAX_NODES = 26;
 
-    private static final int COPIES = 3;
+    /** The members of a replica set, if there are as many nodes. */
+    public static final int COPIES = 3;
+
     private static final int FIRST_BROKER_PORT = 10_911;
     private static final int PORTS_PER_SET = 10;
     private static final Pattern HOST =

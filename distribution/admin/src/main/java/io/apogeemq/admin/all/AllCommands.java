@@ -6,6 +6,7 @@ import io.apogeemq.admin.backup.BackupCommand;
 import io.apogeemq.admin.cluster.AcknowledgeLoss;
 import io.apogeemq.admin.cluster.ArchiveCommands;
 import io.apogeemq.admin.cluster.BrokerStatus;
+import io.apogeemq.admin.cluster.CheckNodes;
 import io.apogeemq.admin.cluster.CleanBrokerMetadata;
 import io.apogeemq.admin.cluster.CleanUp;
 import io.apogeemq.admin.cluster.ClusterList;
@@ -142,6 +143,7 @@ public final class AllCommands implements CommandList {
                 Epochs.command(),
                 ElectMaster.command(),
                 CleanBrokerMetadata.command(),
+                CheckNodes.command(),
                 ControllerMembers.show(),
                 ControllerMembers.add(),
                 ControllerMembers.remove(),

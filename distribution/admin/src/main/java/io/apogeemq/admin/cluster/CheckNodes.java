@@ -1,0 +1,77 @@
+package io.apogeemq.admin.cluster;
+
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Context;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.common.error.MqException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The command checkNodes: whether the cluster is whole, or could do without one node. */
+public final class CheckNodes {
+    private static final Duration POLL = Duration.ofMillis(300);
+    private static final int MAX_WAIT_SECONDS = 86_400;
+
+    private CheckNodes() {}
+
+    public static Command command() {
+        return Command.named("checkNodes", Subject.CLUSTER)
+                .purpose("say whether the cluster is whole, or whether a node may stop")
+                .required("a", "controllerAddress", "any controller, host:port")
+                .value("stop", "the node that is to stop, as the servers' addresses name it")
+                .value("wait", "seconds to wait for a yes (default: 0)")
+                .examples("-a mq1:9878 --stop mq2", "-a mq1:9878 --wait 600")
+                .runs(CheckNodes::run);
+    }
+
+    private static void run(Invocation call) {
+        Optional<String> node =
+                call.arguments().has("stop")
+                        ? Optional.of(call.arguments().require("stop"))
+                        : Optional.empty();
+        int seconds = call.arguments().intOr("wait", 0, 0, MAX_WAIT_SECONDS);
+        long deadline = call.clock().nanoTime() + Duration.ofSeconds(seconds).toNanos();
+        Set<String> told = new HashSet<>();
+        List<String> obstacles = obstacles(call, node);
+        while (!obstacles.isEmpty() && call.clock().nanoTime() - deadline < 0) {
+            if (told.add(obstacles.get(0))) {
+                call.warn("Waiting: " + obstacles.get(0));
+            }
+            call.pause(POLL.toNanos());
+            obstacles = obstacles(call, node);
+        }
+        print(call, node, obstacles);
+    }
+
+    private static List<String> obstacles(Invocation call, Optional<String> node) {
+        NodeSurvey survey;
+        try {
+            survey = NodeSurvey.take(call.admin(), call.arguments().require("controllerAddress"));
+        } catch (MqException e) {
+            if (Asked.isDenial(e)) {
+                throw e;
+            }
+            return List.of("the state of the cluster is not known: " + e.getMessage());
+        }
+        return node.isPresent()
+                ? survey.againstStopOf(node.get())
+                : survey.gaps(call.context().map(Context::nodes).orElse(List.of()));
+    }
+
+    private static void print(Invocation call, Optional<String> node, List<String> obstacles) {
+        String yes = node.map(it -> it + " may stop now.").orElse("The cluster is whole.");
+        String no = node.map(it -> it + " must not stop now:").orElse("The cluster is not whole:");
+        call.answerMembers(
+                json -> json.member("ok", obstacles.isEmpty()).strings("obstacles", obstacles),
+                out -> {
+                    out.println(obstacles.isEmpty() ? yes : no);
+                    obstacles.forEach(it -> out.println("  " + it));
+                });
+        call.exitWith(obstacles.isEmpty() ? 0 : 1);
+    }
+}

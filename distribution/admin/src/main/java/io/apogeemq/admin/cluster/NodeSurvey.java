@@ -1,0 +1,207 @@
+package io.apogeemq.admin.cluster;
+
+import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.admin.Inspections;
+import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
+import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
+import io.apogeemq.remoting.protocol.controller.SyncStateData.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Which servers of a cluster with controllers do their work at one moment. A node is the host in their addresses.
+ *
+ * @param controllers by address: whether it answers and knows a leader
+ * @param nameServers by address: whether it answers and knows every master
+ * @param minCopies the {@code minInSyncReplicas} of each replica set whose master answers
+ */
+record NodeSurvey(
+        Map<String, Boolean> controllers,
+        Map<String, Boolean> nameServers,
+        Map<String, Group> sets,
+        Map<String, Integer> minCopies) {
+
+    static NodeSurvey take(AdminClient admin, String controller) {
+        Map<String, Group> sets =
+                new TreeMap<>(
+                        admin.controllers()
+                                .groups(controller, List.of(SyncStateData.ALL_NAMES))
+                                .replicasInfoTable());
+        List<String> peers =
+                Stream.of(admin.controllers().metadata(controller).peers().split(";"))
+                        .map(peer -> peer.substring(peer.indexOf(':') + 1))
+                        .toList();
+        Map<String, Integer> minCopies = new TreeMap<>();
+        sets.forEach(
+                (name, set) ->
+                        minCopies(admin, set.masterAddress())
+                                .ifPresent(it -> minCopies.put(name, it)));
+        var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
+        return new NodeSurvey(
+                ask(peers, it -> !admin.controllers().metadata(it).controllerLeaderId().isEmpty()),
+                ask(
+                        admin.nameServers().addresses(),
+                        it -> knowsMasters(inspections.brokersAt(it), sets)),
+                sets,
+                minCopies);
+    }
+
+    private static Optional<Integer> minCopies(AdminClient admin, String master) {
+        if (master.isEmpty()) {
+            return Optional.empty();
+        }
+        return Asked.of(master, () -> admin.cluster().brokerConfig(master))
+                .answer()
+                .map(it -> Integer.valueOf(it.getOrDefault("minInSyncReplicas", "1")));
+    }
+
+    private static Map<String, Boolean> ask(List<String> servers, Predicate<String> works) {
+        Map<String, Boolean> answers = new TreeMap<>();
+        for (String server : servers) {
+            answers.put(server, Asked.of(server, () -> works.test(server)).answer().orElse(false));
+        }
+        return answers;
+    }
+
+    private static boolean knowsMasters(List<BrokerNode> known, Map<String, Group> sets) {
+        List<String> masters =
+                known.stream().filter(BrokerNode::isMaster).map(BrokerNode::address).toList();
+        return sets.values().stream().map(Group::masterAddress).allMatch(masters::contains);
+    }
+
+    /**
+     * What keeps the cluster from being whole.
+     *
+     * @param nodes if they are known; a new node's brokers are in no replica set until they have registered
+     */
+    List<String> gaps(List<String> nodes) {
+        List<String> gaps = new ArrayList<>();
+        failing(controllers)
+                .forEach(it -> gaps.add("the controller " + it + " is down or knows no leader"));
+        sets.forEach(
+                (name, set) -> {
+                    if (!minCopies.containsKey(name)) {
+                        gaps.add(name + " has no master that answers");
+                    }
+                    members(set)
+                            .filter(it -> !follows(set, it))
+                            .forEach(
+                                    it ->
+                                            gaps.add(
+                                                    "%s at %s (id %d) is %s"
+                                                            .formatted(
+                                                                    name,
+                                                                    it.brokerAddress(),
+                                                                    it.brokerId(),
+                                                                    it.alive()
+                                                                            ? "not in sync"
+                                                                            : "down")));
+                    if (members(set).count() < Math.min(ClusterPlan.COPIES, nodes.size())) {
+                        gaps.add(name + " lacks a member; start the node that has not joined yet");
+                    }
+                });
+        failing(nameServers)
+                .forEach(
+                        it ->
+                                gaps.add(
+                                        "the NameServer "
+                                                + it
+                                                + " is down or does not know every master"));
+        gaps.addAll(unsettled());
+        return gaps;
+    }
+
+    /** What would stop working without this node. */
+    List<String> againstStopOf(String node) {
+        List<String> hosts =
+                Stream.of(
+                                controllers.keySet().stream(),
+                                nameServers.keySet().stream(),
+                                sets.values().stream()
+                                        .flatMap(NodeSurvey::members)
+                                        .map(Replica::brokerAddress))
+                        .flatMap(it -> it)
+                        .map(NodeSurvey::host)
+                        .distinct()
+                        .sorted()
+                        .toList();
+        if (!hosts.contains(node)) {
+            throw new UsageProblem(
+                    "--stop: no server runs on '"
+                            + node
+                            + "'; the nodes are "
+                            + String.join(", ", hosts));
+        }
+        List<String> obstacles = new ArrayList<>();
+        if (2 * workingBeside(node, controllers) <= controllers.size()) {
+            obstacles.add("the other controllers would have no majority");
+        }
+        if (workingBeside(node, nameServers) == 0) {
+            obstacles.add("no other NameServer knows every master");
+        }
+        Predicate<Replica> isThere = it -> host(it.brokerAddress()).equals(node);
+        sets.forEach(
+                (name, set) -> {
+                    long left =
+                            members(set)
+                                    .filter(it -> follows(set, it) && !isThere.test(it))
+                                    .count();
+                    if (!minCopies.containsKey(name)) {
+                        obstacles.add(name + " has no master that answers");
+                    } else if (members(set).anyMatch(isThere) && left < minCopies.get(name)) {
+                        obstacles.add(
+                                "%s needs %d in sync, and would have %d"
+                                        .formatted(name, minCopies.get(name), left));
+                    }
+                });
+        obstacles.addAll(unsettled());
+        return obstacles;
+    }
+
+    /** Leads that had no time to return would gather on one node, whose stop breaks every old route. */
+    private List<String> unsettled() {
+        if (sets.isEmpty()) {
+            return List.of("the controllers name no replica set");
+        }
+        return sets.entrySet().stream()
+                .filter(it -> !it.getValue().returnsTo().isEmpty())
+                .map(
+                        it ->
+                                "the lead of "
+                                        + it.getKey()
+                                        + " has yet to return to "
+                                        + it.getValue().returnsTo())
+                .toList();
+    }
+
+    private static Stream<Replica> members(Group set) {
+        return Stream.concat(set.inSyncReplicas().stream(), set.notInSyncReplicas().stream());
+    }
+
+    private static boolean follows(Group set, Replica member) {
+        return member.alive() && set.inSyncReplicas().contains(member);
+    }
+
+    private static Stream<String> failing(Map<String, Boolean> servers) {
+        return servers.keySet().stream().filter(it -> !servers.get(it));
+    }
+
+    private static long workingBeside(String node, Map<String, Boolean> servers) {
+        return servers.keySet().stream()
+                .filter(it -> servers.get(it) && !host(it).equals(node))
+                .count();
+    }
+
+    private static String host(String address) {
+        return address.replaceFirst(":\\d+$", "");
+    }
+}
