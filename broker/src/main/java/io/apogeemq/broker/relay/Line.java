@@ -64,7 +64,7 @@ final class Line {
         long place = waiting.firstKey();
         Passed request = waiting.remove(place);
         inFlight++;
-        request.sendTo(master, relay.client())
+        request.sendTo(master, relay)
                 .whenCompleteAsync(
                         (answer, failure) -> {
                             inFlight--;

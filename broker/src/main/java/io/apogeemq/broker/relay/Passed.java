@@ -66,7 +66,7 @@ final class Passed {
     }
 
     /** Asks as the gRPC gateway does, so the master checks the rights of the client, with its address. */
-    CompletableFuture<RemotingCommand> sendTo(String master, Caller client) {
+    CompletableFuture<RemotingCommand> sendTo(String master, Relay relay) {
         Forwarded sender =
                 reply.rights().forwarded(reply.connection().remoteAddress().getAddress());
         var copy =
@@ -74,7 +74,7 @@ final class Passed {
                         request.code(),
                         sender.around(this::writeUnsigned),
                         request.body().retainedDuplicate());
-        return client.call(master, copy, ANSWER_TIMEOUT.plusMillis(pollMillis));
+        return relay.clientFor(request.code()).call(master, copy, ANSWER_TIMEOUT.plusMillis(pollMillis));
     }
 
     private void writeUnsigned(HeaderWriter out) {

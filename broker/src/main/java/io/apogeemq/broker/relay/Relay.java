@@ -18,7 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Relay implements AutoCloseable {
     private final RoleKeeper keeper;
     private final Clock clock;
-    private final Caller client;
+    private final Caller producers; // apart, since a master that hands over closes other connections
+    private final Caller consumers;
     private final ConnectionUses uses = new ConnectionUses();
     private final Map<Connection, Line> lines = new ConcurrentHashMap<>();
     private volatile RelayFeature current; // written by: role, before the ports open
@@ -26,7 +27,8 @@ public final class Relay implements AutoCloseable {
     public Relay(RoleKeeper keeper, Machine machine) {
         this.keeper = keeper;
         this.clock = machine.clock();
-        this.client = machine.client();
+        this.producers = machine.client();
+this.consumers = machine.client();
     }
 
     RoleKeeper keeper() {
@@ -37,8 +39,8 @@ public final class Relay implements AutoCloseable {
         return clock;
     }
 
-    Caller client() {
-        return client;
+    Caller clientFor(int code) {
+return ConnectionUses.Use.of(code) == ConnectionUses.Use.SENDING ? producers : consumers;
     }
 
     ConnectionUses uses() {
@@ -75,6 +77,7 @@ public final class Relay implements AutoCloseable {
 
     @Override
     public void close() {
-        client.close();
+        producers.close();
+consumers.close();
     }
 }

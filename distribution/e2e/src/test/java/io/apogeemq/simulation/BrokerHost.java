@@ -63,7 +63,7 @@ final class BrokerHost {
     private BrokerServer broker; // null until it is started, and while it stops
     private boolean isConfiguredMaster;
     private boolean isDown = true;
-    private boolean handsOver;
+    private boolean isNode;
     private int starts;
     private boolean wasRefused;
     private boolean hasLostPages;
@@ -84,7 +84,7 @@ final class BrokerHost {
     /** As on nodes: one member should lead, and each hands over before it stops. */
     static void preferLast(List<BrokerHost> members) {
         members.get(members.size() - 1).settings.add("preferredMaster=true");
-        members.forEach(it -> it.handsOver = true);
+        members.forEach(it -> it.isNode = true);
     }
 
     String ip() {
@@ -117,6 +117,9 @@ final class BrokerHost {
         process = new SimulatedProcess(time, network, ip);
         process.haltWhen(disk::isOff);
         process.setClockError(clockError);
+if (isNode) {
+process.useTimeService();
+}
         process.run(
                 () -> {
                     try {
@@ -248,10 +251,10 @@ final class BrokerHost {
             broker = null;
             process.run(
                     () -> {
-                        if (handsOver) {
-running.handOver();
-}
-running.close();
+                        if (isNode) {
+                            running.handOver();
+                        }
+                        running.close();
                         kill(downNanos);
                     });
         }

@@ -1,17 +1,18 @@
 package io.apogeemq.simulation;
 
-import java.util.ArrayList;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.e2e.Nightly;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
+import java.util.ArrayList;
 import java.util.List;
-import io.apogeemq.remoting.code.RequestCode;
-import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.function.BiConsumer;
-import io.apogeemq.e2e.Nightly;
-import static org.junit.jupiter.api.Assertions.assertAll;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 
 /** The last broker has {@code preferredMaster=true}, and starts after another one was elected. */
 class PreferredMasterTest {
@@ -19,109 +20,126 @@ class PreferredMasterTest {
 
     @Test
     void noSendWithAnOldRouteFailsWhileTheLeadReturns() {
-        play((cluster, preferred) -> {
-            failOver(cluster, preferred);
-            int sent = 0;
-            for (long end = cluster.time.now() + 13 * Timeline.SECOND; cluster.time.now() < end; sent++) {
-                BrokerHost asked = cluster.brokers.get(sent % 3);
-                assertTrue(cluster.trySend(asked).isPresent(), "refused by " + asked);
-                cluster.time.sleep(10 * Timeline.MILLISECOND);
-            }
+        play(
+                (cluster, preferred) -> {
+                    failOver(cluster, preferred);
+                    int sent = 0;
+                    for (long end = cluster.time.now() + 13 * Timeline.SECOND;
+                            cluster.time.now() < end;
+                            sent++) {
+                        BrokerHost asked = cluster.brokers.get(sent % 3);
+                        assertTrue(cluster.trySend(asked).isPresent(), "refused by " + asked);
+                        cluster.time.sleep(10 * Timeline.MILLISECOND);
+                    }
 
-            assertTrue(cluster.isElected(preferred));
-            cluster.awaitMessages(preferred, sent);
-        });
+                    assertTrue(cluster.isElected(preferred));
+                    cluster.awaitMessages(preferred, sent);
+                });
     }
 
     @Test
     void oneWaySendsArriveOnceAndInOrderWhileTheLeadReturns() {
         for (boolean asksPreferred : List.of(false, true)) {
-            play((cluster, preferred) -> {
-                BrokerHost deputy = failOver(cluster, preferred);
-                cluster.pass(7);
-                assertTrue(cluster.isElected(deputy));
-                List<String> sent = new ArrayList<>();
-                while (sent.size() < 500) {
-                    sent.add(cluster.sendOneWay(asksPreferred ? preferred : deputy));
-                    cluster.time.sleep(10 * Timeline.MILLISECOND);
-                }
-                cluster.pass(1);
+            play(
+                    (cluster, preferred) -> {
+                        BrokerHost deputy = failOver(cluster, preferred);
+                        cluster.pass(7);
+                        assertTrue(cluster.isElected(deputy));
+                        List<String> sent = new ArrayList<>();
+                        while (sent.size() < 500) {
+                            sent.add(cluster.sendOneWay(asksPreferred ? preferred : deputy));
+                            cluster.time.sleep(10 * Timeline.MILLISECOND);
+                        }
+                        cluster.pass(1);
 
-                assertTrue(cluster.isElected(preferred));
-                assertEquals(sent, cluster.queue(preferred));
-            });
+                        assertTrue(cluster.isElected(preferred));
+                        assertEquals(sent, cluster.queue(preferred));
+                    });
         }
     }
 
     @Test
     void aMachineThatFailsAgainWaitsLonger() {
-        play((cluster, preferred) -> {
-            BrokerHost deputy = failOver(cluster, preferred);
-            cluster.pass(12);
-            assertTrue(cluster.isElected(preferred));
+        play(
+                (cluster, preferred) -> {
+                    BrokerHost deputy = failOver(cluster, preferred);
+                    cluster.pass(12);
+                    assertTrue(cluster.isElected(preferred));
 
-            assertEquals(deputy, failOver(cluster, preferred));
-            cluster.pass(15);
+                    assertEquals(deputy, failOver(cluster, preferred));
+                    cluster.pass(15);
 
-            assertTrue(cluster.isElected(deputy));
-            cluster.await("the lead returns", () -> cluster.isElected(preferred));
-        });
+                    assertTrue(cluster.isElected(deputy));
+                    cluster.await("the lead returns", () -> cluster.isElected(preferred));
+                });
     }
 
     @Test
     void theChoiceOfAnOperatorStays() {
-        play((cluster, preferred) -> {
-            cluster.tellController(RequestCode.CONTROLLER_ELECT_MASTER,
-                    new ElectMasterRequestHeader(BrokerHost.CLUSTER, BrokerHost.NAME, 1, true));
+        play(
+                (cluster, preferred) -> {
+                    cluster.tellController(
+                            RequestCode.CONTROLLER_ELECT_MASTER,
+                            new ElectMasterRequestHeader(
+                                    BrokerHost.CLUSTER, BrokerHost.NAME, 1, true));
 
-            cluster.pass(30);
+                    cluster.pass(30);
 
-            assertEquals(1, cluster.group().master());
-        });
+                    assertEquals(1, cluster.group().master());
+                });
     }
 
     @Test
     void aMasterIsReplacedBeforeItStops() {
-        play((cluster, preferred) -> {
-            preferred.stop(ScriptedCluster.FOR_GOOD);
+        play(
+                (cluster, preferred) -> {
+                    preferred.stop(ScriptedCluster.FOR_GOOD);
 
-            cluster.await("another broker leads", () -> !cluster.isElected(preferred));
+                    cluster.await("another broker leads", () -> !cluster.isElected(preferred));
 
-            assertEquals(ElectionReason.MASTER_LEFT, cluster.group().reason());
-            assertTrue(cluster.trySend(cluster.brokers.get(0)).isPresent());
-        });
+                    assertEquals(ElectionReason.MASTER_LEFT, cluster.group().reason());
+                    assertTrue(cluster.trySend(cluster.brokers.get(0)).isPresent());
+                });
     }
 
     @Test
     void allMembersCanStopAtOnce() {
-        play((cluster, preferred) -> {
-            cluster.send(preferred, 5);
+        play(
+                (cluster, preferred) -> {
+                    cluster.send(preferred, 5);
 
-            cluster.brokers.forEach(it -> it.stop(6 * Timeline.SECOND));
-            cluster.pass(5);
+                    cluster.brokers.forEach(it -> it.stop(6 * Timeline.SECOND));
+                    cluster.pass(5);
 
-            assertTrue(cluster.brokers.stream().allMatch(BrokerHost::isDown));
-            cluster.awaitMessages(preferred, 5);
-        });
+                    assertTrue(cluster.brokers.stream().allMatch(BrokerHost::isDown));
+                    cluster.awaitMessages(preferred, 5);
+                });
     }
 
     @Test
     void noPromiseIsBrokenUnderRandomFaults() {
         Long replayed = Long.getLong("crash.seed");
-        LongStream seeds = replayed == null
-                ? LongStream.rangeClosed(1, Long.getLong("crash.preferred", Nightly.IS_ON ? 300 : 3))
-                : LongStream.of(replayed);
-        assertAll(seeds.mapToObj(seed -> () -> Scenario.playWithPreferredMaster(seed, replayed != null)));
+        LongStream seeds =
+                replayed == null
+                        ? LongStream.rangeClosed(
+                                1, Long.getLong("crash.preferred", Nightly.IS_ON ? 300 : 3))
+                        : LongStream.of(replayed);
+        assertAll(
+                seeds.mapToObj(
+                        seed -> () -> Scenario.playWithPreferredMaster(seed, replayed != null)));
     }
 
     private static void play(BiConsumer<ScriptedCluster, BrokerHost> script) {
-        ScriptedCluster.play(THREE, BrokerHost::preferLast, cluster -> {
-            BrokerHost preferred = cluster.brokers.get(2);
-            cluster.pass(3);
-            assertTrue(cluster.isElected(preferred), "it leads soon after the first start");
-            cluster.createTopic(preferred);
-            script.accept(cluster, preferred);
-        });
+        ScriptedCluster.play(
+                THREE,
+                BrokerHost::preferLast,
+                cluster -> {
+                    BrokerHost preferred = cluster.brokers.get(2);
+                    cluster.pass(3);
+                    assertTrue(cluster.isElected(preferred), "it leads soon after the first start");
+                    cluster.createTopic(preferred);
+                    script.accept(cluster, preferred);
+                });
     }
 
     /** Returns the new master, once the old one is in sync again. */

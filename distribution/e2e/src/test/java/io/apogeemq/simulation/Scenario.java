@@ -86,14 +86,15 @@ final class Scenario {
         return play(seed, isPrinted, false, true);
     }
 
-    private static long play(long seed, boolean isPrinted, boolean drawsKinds, boolean hasPreferred) {
+    private static long play(
+            long seed, boolean isPrinted, boolean drawsKinds, boolean hasPreferred) {
         Timeline time = new Timeline(seed);
         SimulationLog output = new SimulationLog(time, isPrinted);
         Scenario scenario = new Scenario(time, drawsKinds);
-if (hasPreferred && scenario.layout.isElected()) {
-BrokerHost.preferLast(scenario.brokers);
-scenario.faultyTime = 3 * FAULTY_TIME;
-}
+        if (hasPreferred && scenario.layout.isElected()) {
+            BrokerHost.preferLast(scenario.brokers);
+            scenario.faultyTime = 3 * FAULTY_TIME;
+        }
         try {
             time.run(scenario::run);
             return time.fingerprint();
@@ -102,7 +103,9 @@ scenario.faultyTime = 3 * FAULTY_TIME;
                     scenario.layout
                             + ": "
                             + e.getCause().getMessage()
-                            + "\n  replay: mvn -pl distribution/e2e -am package -Dsurefire.failIfNoSpecifiedTests=false -Dtest=" + (hasPreferred ? "PreferredMasterTest" : "SimulationTest") + " -Dcrash.seed="
+                            + "\n  replay: mvn -pl distribution/e2e -am package -Dsurefire.failIfNoSpecifiedTests=false -Dtest="
+                            + (hasPreferred ? "PreferredMasterTest" : "SimulationTest")
+                            + " -Dcrash.seed="
                             + seed,
                     e.getCause());
         } finally {

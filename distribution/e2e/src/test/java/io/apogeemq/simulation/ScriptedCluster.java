@@ -68,14 +68,15 @@ final class ScriptedCluster {
 
     /** The script begins when the first broker is the master, and the others are in sync. */
     static void play(Layout layout, Consumer<ScriptedCluster> script) {
-play(layout, brokers -> {}, script);
-}
+        play(layout, brokers -> {}, script);
+    }
 
-static void play(Layout layout, Consumer<List<BrokerHost>> prepare, Consumer<ScriptedCluster> script) {
+    static void play(
+            Layout layout, Consumer<List<BrokerHost>> prepare, Consumer<ScriptedCluster> script) {
         Timeline time = new Timeline(Long.getLong("crash.seed", 1));
         SimulationLog output = new SimulationLog(time, Long.getLong("crash.seed") != null);
         ScriptedCluster cluster = new ScriptedCluster(time, layout);
-prepare.accept(cluster.brokers);
+        prepare.accept(cluster.brokers);
         try {
             time.run(
                     () -> {
@@ -162,9 +163,7 @@ prepare.accept(cluster.brokers);
     /** Returns the physical offset of the message, if it is acknowledged within a second. */
     Optional<Long> trySend(BrokerHost broker) {
         String name = "P" + (100_000 + sent++);
-        return call(
-                        broker.address(),
-                        message(name))
+        return call(broker.address(), message(name))
                 .filter(it -> it.code() == ResponseCode.SUCCESS)
                 .map(it -> Long.parseLong(it.fields().requireString("msgId").substring(16), 16));
     }
@@ -177,7 +176,8 @@ prepare.accept(cluster.brokers);
     }
 
     private RemotingCommand message(String name) {
-        return Producers.request(process.millis(), 0, MessageProperties.builder().put("UNIQ_KEY", name), name);
+        return Producers.request(
+                process.millis(), 0, MessageProperties.builder().put("UNIQ_KEY", name), name);
     }
 
     /** The consumer pulls a few times, enough to follow a redirect and commit all. */

@@ -126,7 +126,13 @@ public final class NodeBrokers implements AutoCloseable {
     @Override
     public void close() {
         started.join();
-        sideBySide(running.keySet(), "stop", name -> running.get(name).close()).join();
+        sideBySide(running.keySet(), "stop", this::stop).join();
+    }
+
+    private void stop(String name) {
+        try (BrokerServer broker = running.get(name)) {
+            broker.handOver();
+        }
     }
 
     private static CompletableFuture<Void> sideBySide(

@@ -120,6 +120,7 @@ public final class NodeController implements AutoCloseable {
     @Override
     public void close() {
         restarts.close();
+        server.handOver();
         server.close();
     }
 }

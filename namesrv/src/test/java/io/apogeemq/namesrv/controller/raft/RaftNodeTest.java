@@ -53,6 +53,22 @@ class RaftNodeTest extends RaftGroupFixture {
     }
 
     @Test
+    void aLeaderHandsOverWhileItStillRuns() {
+        choosePorts(3);
+        peers.keySet().forEach(this::start);
+        commit("a");
+        awaitVoters();
+        String first = leaderId();
+
+        await().atMost(LONG).until(() -> {
+            running.get(first).node.handOver(); // gives up on a busy machine
+            return !leaderId().equals(first);
+        });
+
+        assertTrue(commit("b").isSuccess());
+    }
+
+    @Test
     void membersFindEachOtherAtNewAddresses() {
         choosePorts(3);
         peers.keySet().forEach(this::start);
