@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.sdk;
 
+import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
@@ -19,9 +20,9 @@ import java.util.stream.Stream;
  * The witness program with one release of the Java SDK, in a JVM of its own. Its scenarios run side by
  * side, and each checks for itself what it sees. Confined to the test's thread.
  */
-final class SdkProcess implements AutoCloseable {
+public final class SdkProcess implements AutoCloseable {
     /** The names of the peers' modules. */
-    static final String NEWEST = "sdk";
+    public static final String NEWEST = "sdk";
 
     static final String OLD = "sdk-old";
 
@@ -42,8 +43,12 @@ final class SdkProcess implements AutoCloseable {
     }
 
     SdkProcess(String release, Path folder, List<String> javaOptions) {
+        this(Host.LOCAL, release, folder, javaOptions);
+    }
+
+    public SdkProcess(Host host, String release, Path folder, List<String> javaOptions) {
         Path home = folder.resolve(release).toAbsolutePath();
-        List<String> command = new ArrayList<>();
+        List<String> command = new ArrayList<>(host.launcher());
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(javaOptions);
         command.addAll(List.of("-Duser.home=" + home, "-Djava.io.tmpdir=" + home));
@@ -68,7 +73,7 @@ final class SdkProcess implements AutoCloseable {
     }
 
     /** Begins a scenario with settings of the form {@code key=value}. */
-    Play begin(String scenario, String... settings) {
+    public Play begin(String scenario, String... settings) {
         String id = scenario + "-" + ++plays;
         process.writeLine(id + " " + scenario + " " + String.join(" ", settings));
         return new Play(id);
@@ -80,14 +85,14 @@ final class SdkProcess implements AutoCloseable {
     }
 
     /** One run of a scenario. */
-    final class Play {
+    public final class Play {
         private final String id;
 
         private Play(String id) {
             this.id = id;
         }
 
-        void awaitNote(String note) {
+        public void awaitNote(String note) {
             await("@note " + id + " " + note);
         }
 
@@ -100,7 +105,7 @@ final class SdkProcess implements AutoCloseable {
                     .orElse(0L);
         }
 
-        List<String> notes() {
+        public List<String> notes() {
             String start = "@note " + id + " ";
             return process.out().stream()
                     .filter(it -> it.startsWith(start))
@@ -108,12 +113,12 @@ final class SdkProcess implements AutoCloseable {
                     .toList();
         }
 
-        void stop() {
+        public void stop() {
             process.writeLine(id + " stop");
         }
 
         /** Waits for the end and returns what was seen; fails with the witness's words. */
-        String end() {
+        public String end() {
             return await("@pass " + id + " ");
         }
 

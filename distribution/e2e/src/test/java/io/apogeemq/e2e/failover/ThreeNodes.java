@@ -1,0 +1,133 @@
+package io.apogeemq.e2e.failover;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Host;
+import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Nightly;
+import io.apogeemq.e2e.OsProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The cluster of {@code initCluster}, with no line edited. Confined to the test's thread. */
+final class ThreeNodes implements AutoCloseable {
+    private final Install install = Install.shared();
+    private final Path folder;
+    private final Host desk;
+    private final Map<String, Host> hosts;
+    private final Map<String, OsProcess> running = new HashMap<>();
+    private final Properties context = new Properties();
+
+    /** @param desk where the tools run */
+    ThreeNodes(Path folder, Host desk, Map<String, Host> hosts) throws IOException {
+        this.folder = folder;
+        this.desk = desk;
+        this.hosts = new TreeMap<>(hosts);
+        List<String> lines =
+                new ArrayList<>(
+                        List.of("127.0.0.1 localhost " + InetAddress.getLocalHost().getHostName()));
+        hosts.forEach((name, host) -> lines.add(host.ip() + " " + name));
+        Files.write(folder.resolve("hosts"), lines);
+        expectSuccess(run(desk, "mqadmin", "initCluster --nodes " + String.join(",", names())));
+        try (var file = Files.newBufferedReader(folder.resolve("cluster/admin/context.conf"))) {
+            context.load(file);
+        }
+    }
+
+    List<String> names() {
+        return List.copyOf(hosts.keySet());
+    }
+
+    String addresses(int port) {
+        return names().stream().map(it -> it + ":" + port).collect(Collectors.joining(";"));
+    }
+
+    /** The SDK takes several endpoints only in this form. */
+    String ipAddresses(int port) {
+        return hosts.values().stream()
+                .map(it -> it.ip() + ":" + port)
+                .collect(Collectors.joining(";"));
+    }
+
+    Credentials administrator() {
+        return new Credentials(context.getProperty("accessKey"), context.getProperty("secretKey"));
+    }
+
+    /** Stands in for DNS. */
+    String hostsOption() {
+        return "-Djdk.net.hosts.file=" + folder.resolve("hosts");
+    }
+
+    /** Those that {@code initCluster} prints. */
+    List<String> optionsOfApachesClient() {
+        return List.of(
+                hostsOption(),
+                "-Dtls.enable=true",
+                "-Dtls.client.trustCertPath=" + folder.resolve("cluster/admin/ca.pem"),
+                "-Dtls.client.authServer=true",
+                "-Dtls.test.mode.enable=false");
+    }
+
+    void start(String node) {
+        running.put(node, run(hosts.get(node), "mqnode", "cluster/" + node));
+    }
+
+    OsProcess process(String node) {
+        return running.get(node);
+    }
+
+    void stop(String node) {
+        process(node).terminate();
+        expectSuccess(process(node));
+    }
+
+    /** Runs a command that must succeed, and returns its output. */
+    String mqadmin(String command) {
+        return expectSuccess(beginMqadmin(command));
+    }
+
+    int exitCodeOf(String command) {
+        try (OsProcess tool = beginMqadmin(command)) {
+            return tool.awaitExit(Deadline.LONG);
+        }
+    }
+
+    private OsProcess beginMqadmin(String command) {
+        return run(desk, "mqadmin", "--context cluster/admin " + command);
+    }
+
+    private OsProcess run(Host host, String script, String arguments) {
+        List<String> command =
+                new ArrayList<>(host.command("sh", install.script(script).toString()));
+        command.addAll(List.of(arguments.split(" ")));
+        String options =
+                hostsOption()
+                        + (Nightly.IS_ON && !Boolean.getBoolean("nodes.quickJvm")
+                                ? ""
+                                : " -XX:TieredStopAtLevel=1");
+        return OsProcess.start(script, folder, Map.of("JAVA_TOOL_OPTIONS", options), command);
+    }
+
+    private static String expectSuccess(OsProcess process) {
+        try (process) {
+            assertEquals(0, process.awaitExit(Deadline.LONG.multipliedBy(3)), process::toString);
+            return String.join("\n", process.out());
+        }
+    }
+
+    @Override
+    public void close() {
+        running.values().forEach(OsProcess::kill);
+    }
+}
