@@ -51,7 +51,7 @@ final class UnlikeSettings implements Check {
     /** These describe a process or its machine. Any other setting is compared, so a new one needs no entry. */
     private static final Pattern OWN =
             Pattern.compile(
-                    "broker(Id|Role|IP.|ElectionPriority)|.*(Port|Address|[nN]amesrvAddr)|(io|tls|metrics).*");
+                    "broker(Id|Role|IP.|ElectionPriority)|preferredMaster|.*(Port|Address|[nN]amesrvAddr)|(io|tls|metrics).*");
 
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
