@@ -3,7 +3,6 @@ package io.apogeemq.broker.relay;
 import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.access.RequestSignature;
-import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.command.HeaderWriter;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.Forwarded;
@@ -74,7 +73,8 @@ final class Passed {
                         request.code(),
                         sender.around(this::writeUnsigned),
                         request.body().retainedDuplicate());
-        return relay.clientFor(request.code()).call(master, copy, ANSWER_TIMEOUT.plusMillis(pollMillis));
+        return relay.clientFor(request.code())
+                .call(master, copy, ANSWER_TIMEOUT.plusMillis(pollMillis));
     }
 
     private void writeUnsigned(HeaderWriter out) {

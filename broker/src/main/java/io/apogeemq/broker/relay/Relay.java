@@ -18,7 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Relay implements AutoCloseable {
     private final RoleKeeper keeper;
     private final Clock clock;
-    private final Caller producers; // apart, since a master that hands over closes other connections
+    private final Caller
+            producers; // apart, since a master that hands over closes other connections
     private final Caller consumers;
     private final ConnectionUses uses = new ConnectionUses();
     private final Map<Connection, Line> lines = new ConcurrentHashMap<>();
@@ -28,7 +29,7 @@ public final class Relay implements AutoCloseable {
         this.keeper = keeper;
         this.clock = machine.clock();
         this.producers = machine.client();
-this.consumers = machine.client();
+        this.consumers = machine.client();
     }
 
     RoleKeeper keeper() {
@@ -40,7 +41,7 @@ this.consumers = machine.client();
     }
 
     Caller clientFor(int code) {
-return ConnectionUses.Use.of(code) == ConnectionUses.Use.SENDING ? producers : consumers;
+        return ConnectionUses.Use.of(code) == ConnectionUses.Use.SENDING ? producers : consumers;
     }
 
     ConnectionUses uses() {
@@ -78,6 +79,6 @@ return ConnectionUses.Use.of(code) == ConnectionUses.Use.SENDING ? producers : c
     @Override
     public void close() {
         producers.close();
-consumers.close();
+        consumers.close();
     }
 }

@@ -117,9 +117,9 @@ final class BrokerHost {
         process = new SimulatedProcess(time, network, ip);
         process.haltWhen(disk::isOff);
         process.setClockError(clockError);
-if (isNode) {
-process.useTimeService();
-}
+        if (isNode) {
+            process.useTimeService();
+        }
         process.run(
                 () -> {
                     try {

@@ -102,7 +102,7 @@ final class SimulatedProcess implements Machine, Clock {
 
     @Override
     public long millis() {
-long elapsed = hasTimeService ? time.now() : nanoTime() - nanoOrigin;
+        long elapsed = hasTimeService ? time.now() : nanoTime() - nanoOrigin;
         return START_MILLIS + clockErrorMillis + elapsed / Timeline.MILLISECOND;
     }
 

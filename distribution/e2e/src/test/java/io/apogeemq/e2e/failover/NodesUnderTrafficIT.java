@@ -14,6 +14,7 @@ import io.apogeemq.e2e.QuickJvm;
 import io.apogeemq.e2e.sdk.SdkProcess;
 import io.apogeemq.node.ClusterPlan;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,10 +27,13 @@ import org.junit.jupiter.api.Test;
  * A secured cluster of three nodes loses nothing that it has acknowledged to Apache's client and to
  * the SDK. For each step it prints the longest pause in milliseconds and the failures of each kind of
  * client, and asserts neither. At night the nodes have host names and a network namespace each.
+ * {@code -Dnodes.steps} chooses other steps, and {@code -Dnodes.quickJvm=true} spares a busy machine.
  */
 class NodesUnderTrafficIT {
     private static final Path FOLDER = Install.folderFor(NodesUnderTrafficIT.class);
     private static final String SCENARIO = "default-clients";
+    private static final String ALL_STEPS =
+            "restart-1,restart-2,restart-3,kill-1,start-1,kill-2,start-2,kill-3,start-3,freeze-1,replace-2";
 
     private final Network network = new Network(FOLDER.resolve("network"));
     private final Host desk = network.newHost();
@@ -52,15 +56,11 @@ class NodesUnderTrafficIT {
     void nothingAcknowledgedIsLost() throws IOException {
         startCluster();
         startClients();
-        List<String> names = nodes.names();
-        if (Nightly.IS_ON) {
-            names.forEach(this::restart);
-            names.forEach(this::killAndStart);
-            freeze(names.get(0));
-            replace(names.get(1));
-        } else {
-            restart(names.get(0));
-            kill(names.get(1));
+        for (String step :
+                System.getProperty("nodes.steps", Nightly.IS_ON ? ALL_STEPS : "restart-1,kill-2")
+                        .split(",", -1)) {
+            String[] words = step.split("-", 2);
+            play(words[0], nodes.names().get(Integer.parseInt(words[1]) - 1));
         }
 
         apache.say(Nightly.IS_ON ? "drain" : "audit");
@@ -85,10 +85,17 @@ class NodesUnderTrafficIT {
         if (Nightly.IS_ON) {
             nodes.mqadmin("doctor");
         }
-        nodes.mqadmin("updateTopic -t spread -r 2 -w 2");
-        nodes.mqadmin("updateTopic -t sdk -r 2 -w 2");
-        nodes.mqadmin("updateTopic -t single -r 2 -w 2 -b " + nodes.names().get(0) + ":10911");
-        nodes.mqadmin("setConsumeMode -t spread -g pop -m POP");
+        Files.writeString(
+                FOLDER.resolve("topics.yaml"),
+                """
+                topics:
+                  spread: {queues: 2}
+                  single: {queues: 2, replicaSets: 1}
+                  sdk: {queues: 2}
+                groups:
+                  pop: {consumeModes: {spread: POP}}
+                """);
+        nodes.mqadmin("apply -f topics.yaml");
     }
 
     private void startClients() {
@@ -116,6 +123,17 @@ class NodesUnderTrafficIT {
         report("start");
     }
 
+    private void play(String step, String node) {
+        switch (step) {
+            case "restart" -> restart(node);
+            case "kill" -> kill(node);
+            case "start" -> bringBack(node, "start");
+            case "freeze" -> freeze(node);
+            case "replace" -> replace(node);
+            default -> throw new IllegalArgumentException("no step '" + step + "'");
+        }
+    }
+
     private void restart(String node) {
         nodes.mqadmin("checkNodes --wait 60 --stop " + node);
         nodes.stop(node);
@@ -128,11 +146,6 @@ class NodesUnderTrafficIT {
                 nodes.names().stream().filter(it -> !it.equals(node)).findFirst().orElseThrow();
         assertEquals(1, nodes.exitCodeOf("checkNodes --stop " + other));
         awaitFailover(node, "kill");
-    }
-
-    private void killAndStart(String node) {
-        kill(node);
-        bringBack(node, "start");
     }
 
     private void freeze(String node) {
@@ -160,11 +173,15 @@ class NodesUnderTrafficIT {
         nodes.process(node).awaitLine(it -> it.contains("boot success"), "that it runs");
         report(step + "-" + node);
         awaitWhole();
+        assertEachLeadsOneSet();
         report("return-after-" + step + "-" + node);
     }
 
     private void awaitWhole() {
         nodes.mqadmin("checkNodes --wait 180");
+    }
+
+    private void assertEachLeadsOneSet() {
         String brokers = nodes.mqadmin("clusterList");
         for (ClusterPlan.ReplicaSet set : new ClusterPlan(nodes.names()).sets()) {
             String master = set.brokerName() + " 0 " + set.address(set.preferredNode());

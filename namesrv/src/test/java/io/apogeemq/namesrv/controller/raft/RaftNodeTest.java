@@ -60,10 +60,12 @@ class RaftNodeTest extends RaftGroupFixture {
         awaitVoters();
         String first = leaderId();
 
-        await().atMost(LONG).until(() -> {
-            running.get(first).node.handOver(); // gives up on a busy machine
-            return !leaderId().equals(first);
-        });
+        await().atMost(LONG)
+                .until(
+                        () -> {
+                            running.get(first).node.handOver(); // gives up on a busy machine
+                            return !leaderId().equals(first);
+                        });
 
         assertTrue(commit("b").isSuccess());
     }
