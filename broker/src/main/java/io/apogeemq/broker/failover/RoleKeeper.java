@@ -323,7 +323,7 @@ public final class RoleKeeper implements AutoCloseable {
         Optional<Decision> answered =
                 Decision.read(controller.call(RequestCode.BROKER_HEARTBEAT, header, NO_BODY));
         if (hasResigned) { // asks for the election, instead of waiting for the controller's next
-                           // look
+            // look
             answered = answered.filter(it -> it.master().masterEpoch() != leadingEpoch);
         }
         Decision now = answered.isPresent() ? answered.get() : elect();

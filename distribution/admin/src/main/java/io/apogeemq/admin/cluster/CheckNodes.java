@@ -4,7 +4,6 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
-import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.common.error.MqException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -52,10 +51,7 @@ public final class CheckNodes {
         NodeSurvey survey;
         try {
             survey = NodeSurvey.take(call.admin(), call.arguments().require("controllerAddress"));
-        } catch (MqException e) {
-            if (Asked.isDenial(e)) {
-                throw e;
-            }
+        } catch (MqException e) { // also a refusal: controllers know no user until a master runs
             return List.of("the state of the cluster is not known: " + e.getMessage());
         }
         return node.isPresent()

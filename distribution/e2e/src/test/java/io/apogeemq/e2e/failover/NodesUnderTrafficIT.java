@@ -83,7 +83,7 @@ class NodesUnderTrafficIT {
         nodes.names().forEach(nodes::start);
         awaitWhole();
         if (Nightly.IS_ON) {
-            nodes.mqadmin("doctor");
+            Deadline.await(() -> nodes.exitCodeOf("doctor") == 0, () -> nodes.mqadmin("doctor"));
         }
         Files.writeString(
                 FOLDER.resolve("topics.yaml"),

@@ -76,7 +76,8 @@ final class ThreeNodes implements AutoCloseable {
                 "-Dtls.enable=true",
                 "-Dtls.client.trustCertPath=" + folder.resolve("cluster/admin/ca.pem"),
                 "-Dtls.client.authServer=true",
-                "-Dtls.test.mode.enable=false");
+                "-Dtls.test.mode.enable=false",
+                "-Dio.netty.handler.ssl.defaultEndpointVerificationAlgorithm=NONE");
     }
 
     void start(String node) {
