@@ -161,6 +161,7 @@ public final class NodeMain implements ServerProgram {
                                                                         .orElseThrow(),
                                                         loops)));
         controller.flatMap(NodeController::start).ifPresent(warn);
+        Parts gateway = parts.add(new Parts()); // it still serves while the brokers hand over
         NodeBrokers brokers =
                 parts.add(new NodeBrokers(node.brokers(), Machine.of(loops), ServerMain::reason));
         brokers.start();
@@ -179,7 +180,7 @@ public final class NodeMain implements ServerProgram {
                         + node.plan().nameServers());
         List<MetricSource> metrics = new ArrayList<>(List.of(nameServer::collectMetrics));
         controller.ifPresent(it -> metrics.add(it::collectMetrics));
-        startGateway(parts, node, loops, metrics::add).ifPresent(lines::add);
+        startGateway(gateway, node, loops, metrics::add).ifPresent(lines::add);
         startConsole(parts, node, loops).ifPresent(lines::add);
         monitoring.watch(
                 () ->
