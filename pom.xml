@@ -31,6 +31,7 @@
         <module>distribution/admin</module>
         <module>distribution/console</module>
         <module>distribution/bench</module>
+        <module>distribution/bench/compare</module>
         <module>client/shaded</module>
         <module>distribution/e2e/peers/rocketmq5</module>
         <module>distribution/e2e/peers/rocketmq4</module>
@@ -643,13 +644,6 @@
                     </plugin>
                 </plugins>
             </build>
-        </profile>
-        <profile>
-            <!-- What compare-with-kafka and compare-replicated in distribution/bench/bin need. -->
-            <id>kafka</id>
-            <modules>
-                <module>distribution/bench/kafka</module>
-            </modules>
         </profile>
         <profile>
             <!-- Runs the micro-benchmarks whose names match -Dbench=..., with their allocation profile. -->

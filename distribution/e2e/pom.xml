@@ -215,17 +215,6 @@
                 <artifactId>maven-dependency-plugin</artifactId>
                 <executions>
                     <execution>
-                        <!-- For measuring scripts whose load is in the test sources. -->
-                        <id>write-test-class-path</id>
-                        <phase>package</phase>
-                        <goals>
-                            <goal>build-classpath</goal>
-                        </goals>
-                        <configuration>
-                            <outputFile>${project.build.directory}/test-classpath.txt</outputFile>
-                        </configuration>
-                    </execution>
-                    <execution>
                         <!-- TraceAcrossClientsIT runs Apache's client under it. -->
                         <id>opentelemetry-agent</id>
                         <phase>pre-integration-test</phase>

@@ -7,9 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Phaser;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
@@ -75,25 +72,6 @@ final class KeyScenarios {
                     () -> "only " + done);
         }
         return expectOrder(done);
-    }
-
-    /** Works off a backlog with {@code threads} listeners of {@code workMillis}; counts the second half of {@code seconds}. */
-    static String load(Application app) throws Exception {
-        AtomicLong done = new AtomicLong();
-        long workNanos = TimeUnit.MILLISECONDS.toNanos(app.number("workMillis"));
-        app.startPushConsumer(
-                app.number("threads"),
-                message -> {
-                    LockSupport.parkNanos(workNanos);
-                    done.incrementAndGet();
-                    return ConsumeResult.SUCCESS;
-                });
-        Expect.soon(() -> done.get() > 0, () -> "no message");
-        long halfMillis = app.number("seconds") * 500L;
-        Thread.sleep(halfMillis);
-        long before = done.get();
-        Thread.sleep(halfMillis);
-        return "perSecond=" + (done.get() - before) * 1000 / halfMillis;
     }
 
     private static void send(Application app) throws Exception {

@@ -25,7 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class Witness {
     private final Map<String, Application> running = new ConcurrentHashMap<>();
-    private final Load load = new Load();
     private final Map<String, Scenario> scenarios =
             Map.ofEntries(
                     entry("normal", SendScenarios::normal),
@@ -40,15 +39,12 @@ public final class Witness {
                     entry("priorities", ReceiveScenarios::priorities),
                     entry("keys-push", KeyScenarios::push),
                     entry("keys-simple", KeyScenarios::simple),
-                    entry("load-keys", KeyScenarios::load),
                     entry("lite-simple", LiteScenarios::simple),
                     entry("lite-push", LiteScenarios::push),
                     entry("refused", SendScenarios::refused),
                     entry("guide", GuideExample::play),
                     entry("failover", FailoverScenario::run),
-                    entry("instance", InstanceScenario::run),
-                    entry("load-send", load::send),
-                    entry("load-receive", load::receive));
+                    entry("instance", InstanceScenario::run));
 
     /** One way of using the SDK, which checks for itself what it sees. */
     private interface Scenario {

@@ -10,7 +10,7 @@ import java.util.function.ToLongFunction;
  *     down to 10 ms. NaN if unknown
  * @param threads those that are alive, by their id; empty if the kernel does not tell
  */
-record CpuReading(double tickSeconds, Map<String, ThreadTime> threads) {
+public record CpuReading(double tickSeconds, Map<String, ThreadTime> threads) {
     static final CpuReading UNKNOWN = new CpuReading(Double.NaN, Map.of());
 
     private static final double TICK_ERROR_SECONDS = 0.02;
@@ -26,7 +26,7 @@ record CpuReading(double tickSeconds, Map<String, ThreadTime> threads) {
      * The CPU time since an earlier reading; NaN if unknown. Exact unless threads have ended
      * meanwhile, and then at most 40 ms too low.
      */
-    double secondsSince(CpuReading before) {
+    public double secondsSince(CpuReading before) {
         double byTicks = tickSeconds - before.tickSeconds;
         if (threads.isEmpty()) {
             return byTicks;
@@ -35,7 +35,7 @@ record CpuReading(double tickSeconds, Map<String, ThreadTime> threads) {
     }
 
     /** The part of it that went to the JIT compilers. */
-    double compilerSecondsSince(CpuReading before) {
+    public double compilerSecondsSince(CpuReading before) {
         return since(before, it -> it.isCompiler() ? it.runNanos() : 0);
     }
 

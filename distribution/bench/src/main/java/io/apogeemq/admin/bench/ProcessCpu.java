@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  * CPU time and memory of a process on this machine, read from {@code /proc}. Values are absent on
  * other systems and for other users' processes.
  */
-final class ProcessCpu {
+public final class ProcessCpu {
     private static final Path PROC = Path.of("/proc");
     private static final double TICKS_PER_SECOND =
             100; // USER_HZ, fixed on every Linux that Java runs on
@@ -29,7 +29,7 @@ final class ProcessCpu {
         this.pid = pid;
     }
 
-    static ProcessCpu of(long pid) {
+    public static ProcessCpu of(long pid) {
         return new ProcessCpu(OptionalLong.of(pid));
     }
 
@@ -81,7 +81,7 @@ final class ProcessCpu {
     }
 
     /** User and system time so far. */
-    CpuReading read() {
+    public CpuReading read() {
         if (pid.isEmpty()) {
             return CpuReading.UNKNOWN;
         }

@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A master as a NameServer sees it: a broker's own {@link NamesrvLink}, with its requests, timers and
@@ -36,7 +35,6 @@ public final class SimulatedBroker implements AutoCloseable {
     private final Topics topics;
     private final RemotingClient client;
     private final NamesrvLink link;
-    private final AtomicInteger lostConnections = new AtomicInteger();
     private volatile boolean isClosed;
 
     /** A broker that is not started. The scheduler has one thread. */
@@ -92,10 +90,6 @@ public final class SimulatedBroker implements AutoCloseable {
         return link.trouble();
     }
 
-    public int lostConnections() {
-        return lostConnections.get();
-    }
-
     /** Ends like a killed process, without unregistering. */
     @Override
     public void close() {
@@ -111,13 +105,8 @@ public final class SimulatedBroker implements AutoCloseable {
         @Override
         public void onClose(Connection connection) {
             if (!isClosed) {
-                scheduler.execute(this::registerSoon);
+                scheduler.execute(link::registerSoon);
             }
-        }
-
-        private void registerSoon() {
-            lostConnections.incrementAndGet();
-            link.registerSoon();
         }
     }
 

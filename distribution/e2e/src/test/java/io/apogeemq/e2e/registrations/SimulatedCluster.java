@@ -2,15 +2,21 @@ package io.apogeemq.e2e.registrations;
 
 import io.apogeemq.broker.registration.SimulatedBroker;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -18,6 +24,7 @@ import java.util.concurrent.ScheduledExecutorService;
 /** Simulated brokers at one NameServer, and the routes that it has of them. Confined to one thread. */
 final class SimulatedCluster implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final String nameServer;
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
@@ -27,7 +34,7 @@ final class SimulatedCluster implements AutoCloseable {
     /** Starts all brokers at once. */
     SimulatedCluster(TopicLayout layout, String nameServer, EventLoops loops) {
         this.nameServer = nameServer;
-        this.observer = RouteClients.client(loops);
+        this.observer = client(loops);
         for (int number = 0; number < layout.brokers(); number++) {
             brokers.add(
                     new SimulatedBroker(
@@ -75,7 +82,7 @@ final class SimulatedCluster implements AutoCloseable {
     /** Empty if the topic has none, or the NameServer does not answer. */
     byte[] route(String topic) {
         try {
-            RemotingCommand answer = RouteClients.ask(observer, nameServer, topic).join();
+            RemotingCommand answer = ask(observer, nameServer, topic).join();
             byte[] body = answer.code() == ResponseCode.SUCCESS ? answer.bodyBytes() : new byte[0];
             answer.release();
             return body;
@@ -84,8 +91,18 @@ final class SimulatedCluster implements AutoCloseable {
         }
     }
 
-    int lostConnections() {
-        return brokers.stream().mapToInt(SimulatedBroker::lostConnections).sum();
+    private static RemotingClient client(EventLoops loops) {
+        return new RemotingClient(
+                ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE);
+    }
+
+    private static CompletableFuture<RemotingCommand> ask(
+            RemotingClient client, String nameServer, String topic) {
+        var header = new GetRouteInfoRequestHeader(topic, true, "", false);
+        return client.call(
+                nameServer,
+                RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, header),
+                TIMEOUT);
     }
 
     @Override

@@ -1,2 +1,2 @@
-/** Very many simulated brokers and clients at one real NameServer: the load of measure-registrations. */
+/** Very many simulated brokers at one real NameServer. */
 package io.apogeemq.e2e.registrations;

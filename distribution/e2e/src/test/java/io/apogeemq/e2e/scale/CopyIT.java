@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Copy jobs between broker processes: through kill -9, and a small version of {@code measure-copy}. */
+/** Copy jobs between broker processes: through kill -9, and under live traffic. */
 class CopyIT {
     private static final int MESSAGES = 20_000;
     private static final int KILLS = Integer.getInteger("copy.kills", 2);

@@ -25,14 +25,13 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The load of {@code measure-copy}: copies a backlog on its broker and to another one, then diverts it under live traffic and
- * accounts for every message. Needs the brokers "source" and "target".
+ * The load of {@link CopyIT}: a backlog, which it diverts under live traffic while it accounts for every message.
+ * Needs the brokers "source" and "target".
  */
-public final class CopyLoad implements AutoCloseable {
+final class CopyLoad implements AutoCloseable {
     static final String TOPIC = "orders";
     static final int QUEUES = 4;
 
@@ -73,41 +72,6 @@ public final class CopyLoad implements AutoCloseable {
                             .toList());
         }
         await("the backlog", () -> size(TOPIC) == backlog);
-    }
-
-    /** Arguments: name servers, messages, rounds. */
-    public static void main(String[] args) {
-        int messages = Integer.parseInt(args[1]);
-        Account account;
-        try (CopyLoad load = new CopyLoad(args[0], messages)) {
-            System.out.printf(
-                    "| %d messages of %d B | messages a second, in each round |%n|---|---|%n",
-                    messages, BODY_BYTES);
-            for (String broker : List.of("source", "target")) {
-                String rates =
-                        IntStream.range(0, Integer.parseInt(args[2]))
-                                .mapToObj(
-                                        round ->
-                                                Long.toString(
-                                                        load.copyRate(broker, broker + round)))
-                                .collect(Collectors.joining(", "));
-                System.out.printf(
-                        "| copied %s | %s |%n",
-                        broker.equals("source") ? "on one broker" : "between two brokers", rates);
-            }
-            account = load.divertUnderTraffic();
-        }
-        System.out.printf(
-                "%nDiverted from %d queues to 32 in %.1f s: %d messages, of which the first group had fetched %d. Sent meanwhile: %d."
-                        + " Missing: %d. Copied twice: %d.%n",
-                QUEUES,
-                account.seconds(),
-                account.diverted(),
-                account.inBoth(),
-                account.live(),
-                account.missing(),
-                account.copiedTwice());
-        System.exit(account.missing() + account.copiedTwice() == 0 ? 0 : 1);
     }
 
     AdminClient admin() {

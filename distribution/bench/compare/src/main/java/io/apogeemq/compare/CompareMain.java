@@ -1,0 +1,74 @@
+package io.apogeemq.compare;
+
+import io.apogeemq.compare.servers.Build;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalInt;
+import org.apache.commons.cli.ParseException;
+
+/** The program behind {@code distribution/bench/bin/compare}. It ends with 1 if a result is invalid. */
+public final class CompareMain {
+    private static final String REPORT = "report.json";
+
+    private CompareMain() {}
+
+    public static void main(String[] args) throws IOException {
+        Locale.setDefault(Locale.ROOT);
+        Build build =
+                new Build(
+                        Path.of(System.getProperty("compare.checkout")),
+                        Path.of(System.getProperty("compare.distribution")).toAbsolutePath());
+        try {
+            System.exit(run(Settings.parse(build, args)) ? 0 : 1);
+        } catch (ParseException e) {
+            System.err.println("compare: " + e.getMessage() + "; see --help");
+            System.exit(2);
+        }
+    }
+
+    private static boolean run(Settings settings) throws IOException {
+        if (settings.scenarios().isEmpty()) {
+            System.out.print(Settings.usage());
+        }
+        boolean areValid = true;
+        for (Scenario scenario : settings.scenarios()) {
+            areValid &= run(scenario, settings);
+            drawChart(settings.results());
+        }
+        return areValid;
+    }
+
+    private static boolean run(Scenario scenario, Settings settings) throws IOException {
+        String suffix =
+                settings.rival().isEmpty() ? "" : settings.isAgainstItself() ? ".self" : ".other";
+        Path folder = Files.createDirectories(settings.results().resolve(scenario.name() + suffix));
+        Files.deleteIfExists(folder.resolve(REPORT));
+        try {
+            Report report = new Comparison(scenario, settings, folder).run();
+            System.out.println(report.markdown());
+            report.write(folder.resolve(REPORT));
+            return report.result().faults().isEmpty();
+        } catch (Exception e) {
+            System.err.println(
+                    "compare: " + scenario.name() + " has no result. Its logs are in " + folder);
+            e.printStackTrace();
+            return false;
+        }
+    }
+
+    /** Includes the results of earlier runs in that folder. */
+    private static void drawChart(Path results) throws IOException {
+        List<Report> reports = new ArrayList<>();
+        for (Scenario scenario : Scenarios.all(OptionalInt.empty())) {
+            Path file = results.resolve(scenario.name()).resolve(REPORT);
+            if (Files.exists(file)) {
+                reports.add(Report.read(file));
+            }
+        }
+        Files.writeString(results.resolve("chart.svg"), Chart.draw(reports));
+    }
+}

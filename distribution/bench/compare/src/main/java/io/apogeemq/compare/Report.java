@@ -1,0 +1,71 @@
+package io.apogeemq.compare;
+
+import com.alibaba.fastjson2.JSON;
+import io.apogeemq.compare.method.Ratio;
+import io.apogeemq.compare.method.Result;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.text.DecimalFormat;
+import java.text.DecimalFormatSymbols;
+import java.util.Locale;
+
+/** A result with all that a reader needs to judge it. */
+public record Report(
+        String scenario, String load, String ours, String rival, String conditions, Result result) {
+    static Report read(Path file) throws IOException {
+        return JSON.parseObject(Files.readString(file), Report.class);
+    }
+
+    void write(Path file) throws IOException {
+        Files.writeString(file, JSON.toJSONString(this));
+    }
+
+    String markdown() {
+        StringBuilder text =
+                new StringBuilder(
+                        """
+                ## %s
+
+                - Load: %s.
+                - Ours: %s.
+                - Rival: %s.
+                - %s.
+
+                | | rival | ours | ours / rival | range | verdict |
+                |---|---|---|---|---|---|
+                """
+                                .formatted(scenario, load, ours, rival, conditions));
+        for (Ratio ratio : result.ratios()) {
+            String verdict =
+                    result.faults().isEmpty()
+                            ? ratio.verdict().name().toLowerCase(Locale.ROOT)
+                            : "invalid";
+            text.append(
+                    "| %s | %s | %s | %s | %s–%s | %s |\n"
+                            .formatted(
+                                    ratio.figure().title(),
+                                    number(ratio.rival()),
+                                    number(ratio.ours()),
+                                    number(ratio.median()),
+                                    number(ratio.lowest()),
+                                    number(ratio.highest()),
+                                    verdict));
+        }
+        text.append('\n');
+        result.doubts().forEach(doubt -> text.append(doubt).append('\n'));
+        result.faults().forEach(fault -> text.append("INVALID: ").append(fault).append('\n'));
+        return text.toString();
+    }
+
+    /** Three significant digits. */
+    static String number(double value) {
+        if (!Double.isFinite(value)) {
+            return "none";
+        }
+        return new DecimalFormat("#,##0.####", DecimalFormatSymbols.getInstance(Locale.ROOT))
+                .format(new BigDecimal(value, new MathContext(3)));
+    }
+}

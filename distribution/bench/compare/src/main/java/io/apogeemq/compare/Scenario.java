@@ -1,0 +1,79 @@
+package io.apogeemq.compare;
+
+import io.apogeemq.compare.client.Library;
+import io.apogeemq.compare.load.Load;
+import io.apogeemq.compare.load.LoadProcess;
+import io.apogeemq.compare.load.Target;
+import io.apogeemq.compare.method.Side;
+import io.apogeemq.compare.servers.Product;
+import io.apogeemq.compare.servers.Servers;
+import io.apogeemq.compare.servers.Site;
+import io.apogeemq.compare.servers.Starts;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** A named comparison. */
+record Scenario(String name, String description, Entrant ours, Entrant rival) {
+    /** Standard output carries the samples, so the JVM must not log there. */
+    private static final String LOAD_JVM =
+            "-Xms1g -Xmx1g -XX:+AlwaysPreTouch -XX:+UseParallelGC -Xlog:disable";
+
+    /** Brings up one side. */
+    interface Entrant {
+        Ready enter(Site site, Duration round) throws Exception;
+    }
+
+    /** @param pids the servers that stay up for all rounds */
+    record Ready(String description, Side side, List<Long> pids, Callable<Boolean> isWhole) {}
+
+    /** Both sides have the same client. */
+    static Scenario of(String name, Load load, Library library, Servers ours, Servers rival) {
+        return new Scenario(
+                name,
+                load.description(),
+                entrant(load, ours, library),
+                entrant(load, rival, library));
+    }
+
+    /** Each side has its own client. */
+    static Scenario withOwnClients(
+            String name, Load load, Servers ours, Servers rival, Library theirs) {
+        return new Scenario(
+                name,
+                load.description(),
+                entrant(load, ours, Library.OURS),
+                entrant(load, rival, theirs));
+    }
+
+    static Scenario ofStarts(String name) {
+        return new Scenario(
+                name,
+                "a broker starts with an empty store",
+                starts(Product.APOGEEMQ),
+                starts(Product.APACHE));
+    }
+
+    private static Entrant starts(Product product) {
+        return (site, round) ->
+                new Ready(product.version(site), new Starts(site, product), List.of(), () -> true);
+    }
+
+    private static Entrant entrant(Load load, Servers servers, Library library) {
+        return (site, round) -> {
+            Servers.Running running = servers.start(site, load.contents());
+            List<String> command =
+                    site.java(
+                            "load",
+                            site.build().with(library),
+                            LOAD_JVM,
+                            LoadProcess.class.getName());
+            Target target = new Target(running.endpoints(), library, running.pids(), round);
+            return new Ready(
+                    running.description() + "; driven by " + library.description(),
+                    new LoadProcess(site.startPiped("load", command), load, target),
+                    running.pids(),
+                    running.isWhole());
+        };
+    }
+}

@@ -1,0 +1,95 @@
+package io.apogeemq.compare;
+
+import static io.apogeemq.compare.load.Traffic.UNLIMITED;
+
+import io.apogeemq.compare.client.Library;
+import io.apogeemq.compare.client.Topic.Kind;
+import io.apogeemq.compare.load.Backlog;
+import io.apogeemq.compare.load.Bodies;
+import io.apogeemq.compare.load.Contents;
+import io.apogeemq.compare.load.Frames;
+import io.apogeemq.compare.load.Load;
+import io.apogeemq.compare.load.Traffic;
+import io.apogeemq.compare.servers.ApacheCluster;
+import io.apogeemq.compare.servers.KafkaCluster;
+import io.apogeemq.compare.servers.NatsCluster;
+import io.apogeemq.compare.servers.OurCluster;
+import io.apogeemq.compare.servers.Product;
+import io.apogeemq.compare.servers.ReplicaSet;
+import io.apogeemq.compare.servers.Servers;
+import java.util.List;
+import java.util.OptionalInt;
+
+/** Everything that can be compared. The manual quotes figures by these names. */
+final class Scenarios {
+    private static final int KIB = 1024;
+
+    private Scenarios() {}
+
+    /** @param rate replaces the fixed rates, which both sides sustain on two cores */
+    static List<Scenario> all(OptionalInt rate) {
+        return List.of(
+                production("production", Library.APACHE, rate.orElse(300)),
+                production("production-grpc", Library.SDK, rate.orElse(150)),
+                oneBroker("steady", new Frames("e2e", 128, rate.orElse(1000))),
+                oneBroker(
+                        "steady-client",
+                        new Traffic(
+                                Contents.oneTopic(Kind.NORMAL, 4, 1), 128, 16, rate.orElse(1000)),
+                        Library.APACHE,
+                        ""),
+                oneBroker("sends", new Frames("produce", 128, UNLIMITED)),
+                oneBroker("sends-1k", new Frames("produce", KIB, UNLIMITED)),
+                oneBroker("batches", new Frames("batch", 128, UNLIMITED)),
+                oneBroker("one-at-a-time", new Frames("sync", 128, UNLIMITED)),
+                oneBroker("pulls", new Frames("drain", 128, UNLIMITED)),
+                oneBroker(
+                        "sync-flush",
+                        new Frames("produce", 128, UNLIMITED),
+                        Library.FRAMES,
+                        "flushDiskType=SYNC_FLUSH"),
+                Scenario.ofStarts("start"),
+                besideKafka("kafka-ordinary", new Backlog(Kind.NORMAL, Bodies.SMALL)),
+                besideKafka("kafka-packed", new Backlog(Kind.PACKED, Bodies.SMALL)),
+                besideKafka("kafka-zstd", new Backlog(Kind.ZSTD, Bodies.ACCESS_LOG)),
+                replicated(
+                        "replicas-apache", new ReplicaSet(Product.APACHE, 3, ""), Library.APACHE),
+                replicated("replicas-kafka", new KafkaCluster(3), Library.KAFKA_EAGER),
+                replicated("replicas-nats", new NatsCluster(), Library.NATS));
+    }
+
+    private static Scenario production(String name, Library library, int rate) {
+        Load load = new Traffic(Contents.mixedTopics(100, 3, 3), KIB, 16, rate);
+        return Scenario.of(
+                name, load, library, new OurCluster(), new ApacheCluster(library == Library.SDK));
+    }
+
+    private static Scenario oneBroker(String name, Frames load) {
+        return oneBroker(name, load, Library.FRAMES, "");
+    }
+
+    private static Scenario oneBroker(String name, Load load, Library library, String settings) {
+        return Scenario.of(
+                name,
+                load,
+                library,
+                new ReplicaSet(Product.APOGEEMQ, 1, settings),
+                new ReplicaSet(Product.APACHE, 1, settings));
+    }
+
+    private static Scenario besideKafka(String name, Load load) {
+        return Scenario.withOwnClients(
+                name,
+                load,
+                new ReplicaSet(Product.APOGEEMQ, 1, ""),
+                new KafkaCluster(1),
+                Library.KAFKA);
+    }
+
+    /** One queue gives every system its largest batches. */
+    private static Scenario replicated(String name, Servers rival, Library theirs) {
+        Load load = new Traffic(Contents.oneTopic(Kind.NORMAL, 1, 1), KIB, 64, UNLIMITED);
+        return Scenario.withOwnClients(
+                name, load, new ReplicaSet(Product.APOGEEMQ, 3, ""), rival, theirs);
+    }
+}

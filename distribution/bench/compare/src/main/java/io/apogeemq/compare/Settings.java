@@ -1,0 +1,129 @@
+package io.apogeemq.compare;
+
+import io.apogeemq.compare.method.Method;
+import io.apogeemq.compare.servers.Build;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.apache.commons.cli.CommandLine;
+import org.apache.commons.cli.DefaultParser;
+import org.apache.commons.cli.Options;
+import org.apache.commons.cli.ParseException;
+
+/**
+ * The command line.
+ *
+ * @param rival a distribution of ours that replaces the rival of each scenario
+ */
+record Settings(
+        List<Scenario> scenarios,
+        Build ours,
+        Optional<Build> rival,
+        int rounds,
+        Duration round,
+        int warmUpRounds,
+        boolean profiles,
+        Path data,
+        Path results) {
+    private static final Options OPTIONS =
+            new Options()
+                    .addOption(
+                            null,
+                            "rival",
+                            true,
+                            "'self', or the folder of another distribution of ours")
+                    .addOption(null, "rounds", true, "rounds of each side, at least 5 (default 8)")
+                    .addOption(null, "seconds", true, "length of a round (default 5)")
+                    .addOption(
+                            null, "warmUp", true, "most rounds of warm-up for a side (default 40)")
+                    .addOption(
+                            null,
+                            "rate",
+                            true,
+                            "messages a second, where a scenario has a fixed rate")
+                    .addOption(null, "profile", false, "record our servers with Flight Recorder")
+                    .addOption(null, "data", true, "folder on the disk to use (default /var/tmp)")
+                    .addOption(
+                            null,
+                            "results",
+                            true,
+                            "folder for results and logs (default target/compare)")
+                    .addOption("h", "help", false, "print this text");
+
+    static Settings parse(Build ours, String... args) throws ParseException {
+        CommandLine line = new DefaultParser().parse(OPTIONS, args);
+        List<Scenario> known = Scenarios.all(number(line, "rate", 1));
+        List<Scenario> chosen = new ArrayList<>();
+        for (String name : line.hasOption("help") ? List.<String>of() : line.getArgList()) {
+            chosen.add(
+                    known.stream()
+                            .filter(scenario -> scenario.name().equals(name))
+                            .findFirst()
+                            .orElseThrow(
+                                    () ->
+                                            new ParseException(
+                                                    "there is no scenario '" + name + "'")));
+        }
+        Optional<Build> rival =
+                Optional.ofNullable(line.getOptionValue("rival"))
+                        .map(
+                                name ->
+                                        name.equals("self")
+                                                ? ours
+                                                : new Build(
+                                                        ours.checkout(),
+                                                        Path.of(name).toAbsolutePath()));
+        return new Settings(
+                chosen,
+                ours,
+                rival,
+                number(line, "rounds", Method.MIN_ROUNDS).orElse(Method.DEFAULT_ROUNDS),
+                Duration.ofSeconds(number(line, "seconds", 1).orElse(5)),
+                number(line, "warmUp", 1).orElse(40),
+                line.hasOption("profile"),
+                Path.of(line.getOptionValue("data", "/var/tmp")).toAbsolutePath(),
+                Path.of(line.getOptionValue("results", "target/compare")).toAbsolutePath());
+    }
+
+    private static OptionalInt number(CommandLine line, String option, int least)
+            throws ParseException {
+        String text = line.getOptionValue(option);
+        if (text == null) {
+            return OptionalInt.empty();
+        }
+        if (!text.matches("\\d{1,7}") || Integer.parseInt(text) < least) {
+            throw new ParseException(
+                    "--%s '%s' must be a whole number of at least %d"
+                            .formatted(option, text, least));
+        }
+        return OptionalInt.of(Integer.parseInt(text));
+    }
+
+    boolean isAgainstItself() {
+        return rival.equals(Optional.of(ours));
+    }
+
+    static String usage() {
+        StringBuilder text = new StringBuilder("Usage: compare [options] SCENARIO...\n\n");
+        OPTIONS.getOptions()
+                .forEach(
+                        option ->
+                                text.append(
+                                        "  --%-16s%s\n"
+                                                .formatted(
+                                                        option.getLongOpt(),
+                                                        option.getDescription())));
+        text.append("\nScenarios:\n");
+        Scenarios.all(OptionalInt.empty())
+                .forEach(
+                        scenario ->
+                                text.append(
+                                        "  %-18s%s\n"
+                                                .formatted(
+                                                        scenario.name(), scenario.description())));
+        return text.toString();
+    }
+}

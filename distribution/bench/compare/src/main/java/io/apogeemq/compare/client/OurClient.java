@@ -1,0 +1,60 @@
+package io.apogeemq.compare.client;
+
+import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.group.ConsumeFrom;
+import io.apogeemq.common.message.CompressionType;
+import io.apogeemq.common.message.Message;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Our client library with its defaults. */
+final class OurClient implements Client {
+    private final Endpoints endpoints;
+    private final List<Topic> topics;
+    private final Producer producer;
+
+    OurClient(Endpoints endpoints, List<Topic> topics) {
+        this.endpoints = endpoints;
+        this.topics = topics;
+        Producer.Builder builder =
+                Producer.builder().nameServers(endpoints.servers()).group("senders");
+        if (topics.get(0).kind() == Topic.Kind.ZSTD) {
+            builder.batchCompression(CompressionType.ZSTD);
+        }
+        this.producer = builder.build();
+    }
+
+    @Override
+    public void send(Topic topic, byte[] body) throws IOException {
+        SendStatus status = producer.send(Message.of(topic.name(), body)).status();
+        if (status != SendStatus.SEND_OK) {
+            throw new IOException(status.toString());
+        }
+    }
+
+    @Override
+    public void stream(Topic topic, byte[] body, Consumer<Throwable> outcome) {
+        producer.sendAsyncWhenRoom(Message.of(topic.name(), body))
+                .whenComplete((receipt, failure) -> outcome.accept(failure));
+    }
+
+    @Override
+    public AutoCloseable consume(String group, Consumer<byte[]> listener) {
+        PushConsumer.Builder builder =
+                PushConsumer.builder()
+                        .nameServers(endpoints.servers())
+                        .group(group)
+                        .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET);
+        topics.forEach(topic -> builder.subscribe(topic.name()));
+        builder.listener(
+                message -> {
+                    listener.accept(message.body());
+                    return ConsumeResult.SUCCESS;
+                });
+        return builder.build();
+    }
+}

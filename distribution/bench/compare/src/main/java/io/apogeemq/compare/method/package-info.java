@@ -1,0 +1,2 @@
+/** How two sides are compared: warm-up, rounds, ratios and doubts. It knows no broker. */
+package io.apogeemq.compare.method;

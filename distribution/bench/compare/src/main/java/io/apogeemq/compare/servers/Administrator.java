@@ -1,0 +1,150 @@
+package io.apogeemq.compare.servers;
+
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.access.Action;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.access.Resource;
+import io.apogeemq.common.access.Rule;
+import io.apogeemq.common.access.Secret;
+import io.apogeemq.common.access.UserType;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.compare.client.Endpoints;
+import io.apogeemq.compare.client.Topic;
+import io.apogeemq.compare.load.Contents;
+import io.apogeemq.remoting.tls.ClientTls;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Prepares a cluster of ApogeeMQ or Apache for a load, with the same requests for both. */
+record Administrator(
+        Site site, String nameServers, Optional<ClusterFolder> secrets, int sets, int replicas) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** Waits for all replicas, and creates the topics and groups. */
+    void provide(Contents contents) throws Exception {
+        ask(
+                admin -> {
+                    site.await("all replicas are in sync", () -> isWhole(admin));
+                    // A new cluster may still move a lead, so each step is repeated until it holds.
+                    for (String group : contents.groups()) {
+                        site.await(group + " exists", () -> createGroup(admin, group));
+                    }
+                    for (Topic topic : contents.topics()) {
+                        TopicConfig config = config(topic, contents.queues() / sets);
+                        site.await(topic.name() + " exists", () -> createTopic(admin, config));
+                    }
+                    for (Topic topic : contents.topics()) {
+                        site.await(topic.name() + " has a route", () -> hasRoute(admin, topic));
+                    }
+                    return null;
+                });
+    }
+
+    private boolean createGroup(AdminClient admin, String group) {
+        return onMasters(
+                admin,
+                master -> admin.groups().update(master, SubscriptionGroupConfig.named(group)));
+    }
+
+    private boolean createTopic(AdminClient admin, TopicConfig config) {
+        return onMasters(admin, master -> admin.topics().update(master, config));
+    }
+
+    /** Returns whether each set had a master. */
+    private boolean onMasters(AdminClient admin, Consumer<String> request) {
+        List<BrokerNode> masters = admin.cluster().masters();
+        masters.forEach(master -> request.accept(master.address()));
+        return masters.size() == sets;
+    }
+
+    private boolean hasRoute(AdminClient admin, Topic topic) {
+        return admin.topics().route(topic.name()).queueDatas().size() == sets;
+    }
+
+    private static TopicConfig config(Topic topic, int queues) {
+        Map<String, String> attributes =
+                switch (topic.kind()) {
+                    case PACKED, ZSTD ->
+                            Map.of(TopicConfig.ATTRIBUTE_QUEUE_TYPE, TopicConfig.QUEUE_TYPE_PACKED);
+                    default -> Map.of(TopicConfig.ATTRIBUTE_MESSAGE_TYPE, topic.kind().name());
+                };
+        return TopicConfig.of(topic.name(), queues, queues, QueuePermission.READ_WRITE)
+                .withAttributes(attributes);
+    }
+
+    /** Creates an ordinary user, whose requests are checked against rules, and returns how it connects. */
+    Endpoints admitApplication(Function<AdminClient, List<BrokerNode>> brokers, String grpc)
+            throws Exception {
+        String password = UUID.randomUUID().toString();
+        List<Rule> rules =
+                List.of(
+                        Rule.allow(Resource.parse("Topic:topic*"), Action.PUB, Action.SUB),
+                        Rule.allow(Resource.parse("Group:group*"), Action.SUB));
+        return ask(
+                admin -> {
+                    for (BrokerNode broker : brokers.apply(admin)) {
+                        admin.users()
+                                .create(
+                                        broker.address(),
+                                        Endpoints.USER,
+                                        Secret.of(password),
+                                        UserType.NORMAL);
+                        admin.users().putRules(broker.address(), Endpoints.USER, rules);
+                    }
+                    return new Endpoints(
+                            nameServers, grpc, secrets.orElseThrow().ca().toString(), password);
+                });
+    }
+
+    boolean isWhole() throws Exception {
+        return ask(this::isWhole);
+    }
+
+    private boolean isWhole(AdminClient admin) {
+        List<BrokerNode> masters = admin.cluster().masters();
+        // Each set is led from another host, as in a cluster that has run for a while.
+        long hosts =
+                masters.stream().map(master -> master.address().split(":")[0]).distinct().count();
+        return hosts == sets
+                && (replicas == 1
+                        || masters.stream()
+                                .allMatch(master -> slavesInSync(admin, master) == replicas - 1));
+    }
+
+    private static long slavesInSync(AdminClient admin, BrokerNode master) {
+        return admin.cluster().haStatus(master.address()).replicas().stream()
+                .filter(slave -> slave.isInSync())
+                .count();
+    }
+
+    /** No connection stays open during the rounds. */
+    private <T> T ask(Requests<T> requests) throws Exception {
+        try (AdminClient owner =
+                AdminClient.connect(
+                        nameServers,
+                        settings ->
+                                settings.credentials(
+                                                secrets.map(ClusterFolder::administrator)
+                                                        .orElse(Credentials.NONE))
+                                        .tls(
+                                                secrets.map(
+                                                                folder ->
+                                                                        ClientTls.trusting(
+                                                                                folder.ca()))
+                                                        .orElse(ClientTls.OFF)))) {
+            return requests.make(AdminClient.over(owner.connections(), TIMEOUT));
+        }
+    }
+
+    private interface Requests<T> {
+        T make(AdminClient admin) throws Exception;
+    }
+}
