@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.NotYetConnectedException;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -204,7 +205,7 @@ final class WatchedSocket implements EpollIoHandle {
         isClosed.set(true);
         try {
             socket.shutdown();
-        } catch (IOException e) {
+        } catch (IOException | NotYetConnectedException e) {
             // The peer has reset it.
         } finally {
             release();
