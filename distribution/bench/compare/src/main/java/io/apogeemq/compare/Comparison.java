@@ -41,7 +41,10 @@ record Comparison(Scenario scenario, Settings settings, Path folder) {
             rivalSite.requireAlive();
             for (Ready side : List.of(ours, rival)) {
                 if (!side.isWhole().call()) {
-                    result = result.withFault("a replica is out of sync in " + side.description());
+                    result =
+                            result.withFault(
+                                    "a replica is out of sync, or a lead has moved, in "
+                                            + side.description());
                 }
             }
             if (settings.isAgainstItself() && !result.isTie()) {

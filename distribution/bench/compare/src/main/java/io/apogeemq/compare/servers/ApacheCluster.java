@@ -50,7 +50,8 @@ public record ApacheCluster(boolean hasProxy) implements Servers {
         String access =
                 ACCESS_CONTROL.formatted(
                         folder.administrator().accessKey(), folder.administrator().secretKey());
-        ReplicaSet set = new ReplicaSet(Product.APACHE, NODES, access);
+        ReplicaSet set =
+                new ReplicaSet(Product.APACHE, NODES, access + "autoCreateTopicEnable=false");
         List<Long> pids = new ArrayList<>(set.startNameServers(site, TLS));
         // The first broker becomes the master.
         pids.add(hasProxy ? startWithProxy(site, set, access) : set.startBroker(site, 0, TLS));
