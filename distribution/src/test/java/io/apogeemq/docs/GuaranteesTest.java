@@ -8,73 +8,80 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every promise of {@code docs/guarantees.md} names tests, and every test it names exists. */
+/** Every promise of {@code docs/guarantees.md} has tests in {@code guarantee-tests.txt}, and they exist. */
 class GuaranteesTest {
-    private static final Path GUARANTEES =
-            Path.of("..", "docs", "guarantees.md").toAbsolutePath().normalize();
-    // Names, not links: the page is also in the archive, which has no sources.
-    private static final Pattern TEST_NAME = Pattern.compile("`(\\w+)#(\\w+)`");
+    private static final Path GUARANTEES = Path.of("../docs/guarantees.md");
+    private static final Path TESTS = Path.of("src/test/resources/guarantee-tests.txt");
+    private static final Pattern PROMISE = Pattern.compile("(?m)^- (.+(?:\\R  .+)*)");
+    private static final Pattern LINK = Pattern.compile("\\[([^]]+)]\\([^)]+\\)");
+    private static final Pattern OPENING_WITH_TEST = Pattern.compile("(?m)^([^#\\s].*)\\R +\\w");
+    private static final Pattern TEST_NAME = Pattern.compile("(?m)^ +(\\S.*)");
     private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
 
     @Test
     void nameATestForEveryPromise() throws IOException {
+        List<String> openings = find(OPENING_WITH_TEST, TESTS);
         List<String> promises = promises();
 
         assertFalse(promises.isEmpty());
         assertEquals(
-                List.of(), promises.stream().filter(p -> !TEST_NAME.matcher(p).find()).toList());
+                List.of(),
+                promises.stream()
+                        .filter(it -> openings.stream().noneMatch(it::startsWith))
+                        .toList(),
+                "Add the opening words of these promises, and their tests, to " + TESTS);
+    }
+
+    @Test
+    void haveOnePromiseForEachEntry() throws IOException {
+        List<String> promises = promises();
+
+        for (String opening : find(OPENING_WITH_TEST, TESTS)) {
+            long count = promises.stream().filter(it -> it.startsWith(opening)).count();
+            assertEquals(1, count, "promises that begin with: " + opening);
+        }
     }
 
     @Test
     void nameTestsThatExist() throws IOException {
         List<String> missing = new ArrayList<>();
         List<Path> sources = testSources();
-        Matcher names = TEST_NAME.matcher(Files.readString(GUARANTEES));
-        while (names.find()) {
+        for (String name : find(TEST_NAME, TESTS)) {
+            String[] parts = name.split("#", 2);
+            Path file = Path.of(parts[0] + ".java");
+            boolean isWholeClass = parts.length == 1;
             boolean exists = false;
             for (Path source : sources) {
-                exists |=
-                        source.endsWith(names.group(1) + ".java") && isTest(source, names.group(2));
+                exists |= source.endsWith(file) && (isWholeClass || isTest(source, parts[1]));
             }
             if (!exists) {
-                missing.add(names.group());
+                missing.add(name);
             }
         }
 
         assertEquals(List.of(), missing);
     }
 
-    /** Items of lists, each with the lines it goes on over. */
+    /** The items of the page's lists, each on one line and without the markup of links. */
     private static List<String> promises() throws IOException {
-        List<String> promises = new ArrayList<>();
-        StringBuilder promise = new StringBuilder();
-        for (String line : Files.readAllLines(GUARANTEES)) {
-            if (!line.startsWith("  ") && !promise.isEmpty()) {
-                promises.add(promise.toString());
-                promise.setLength(0);
-            }
-            if (line.startsWith("- ") || !promise.isEmpty()) {
-                promise.append(line).append('\n');
-            }
-        }
-        if (!promise.isEmpty()) {
-            promises.add(promise.toString());
-        }
-        return promises;
+        return find(PROMISE, GUARANTEES).stream()
+                .map(it -> LINK.matcher(it).replaceAll("$1").replaceAll("\\s+", " "))
+                .toList();
+    }
+
+    private static List<String> find(Pattern pattern, Path file) throws IOException {
+        return pattern.matcher(Files.readString(file)).results().map(it -> it.group(1)).toList();
     }
 
     private static List<Path> testSources() throws IOException {
         Path root = Path.of("..");
         List<Path> sources = new ArrayList<>();
-        for (MatchResult module :
-                MODULE.matcher(Files.readString(root.resolve("pom.xml"))).results().toList()) {
-            Path tests = root.resolve(module.group(1)).resolve("src/test/java");
+        for (String module : find(MODULE, root.resolve("pom.xml"))) {
+            Path tests = root.resolve(module).resolve("src/test/java");
             if (Files.isDirectory(tests)) {
                 try (Stream<Path> files = Files.walk(tests)) {
                     files.forEach(sources::add);
