@@ -43,6 +43,7 @@ public final class Losses {
     private final long endAtOpen;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile boolean isSettled; // written under lock
+    private long countedRepairs = -1; // guarded by lock
     private boolean isTruncating; // guarded by lock
     private boolean isClosed; // guarded by lock
 
@@ -155,7 +156,7 @@ public final class Losses {
         }
     }
 
-    /** Durably notes that the master lacks this log from an offset on. A repeat changes nothing. */
+    /** Durably notes that the master lacks this log from an offset on. A repeat adds only what was repaired. */
     public void masterLacks(long from) throws IOException {
         lock.lock();
         try {
@@ -166,13 +167,27 @@ public final class Losses {
                     file.of(Cause.NOT_ON_MASTER).stream()
                             .filter(it -> it.to() == to && it.lastCrc() == crc)
                             .toList();
-            if (from < to && same.stream().noneMatch(it -> it.from() <= from)) {
-                // What was counted before may be damaged by now.
-                Optional<Loss> known = same.stream().findFirst();
-                Tally messages =
-                        count(from, known.map(Loss::from).orElse(to))
-                                .plus(known.map(Loss::messages).orElse(Tally.NOTHING));
-                file.add(Cause.NOT_ON_MASTER, State.REPORTED, from, to, crc, messages);
+            Optional<Loss> known = same.stream().findFirst();
+            long knownFrom = known.map(Loss::from).orElse(to);
+            Tally before = known.map(Loss::messages).orElse(Tally.NOTHING);
+            Tally messages = before;
+            long repairs = commitLog.damage().repairs();
+            if (!before.isComplete() && repairs != countedRepairs) {
+                // A repair may have brought more back, and what was counted may be damaged by now.
+                messages = count(knownFrom, to).atLeast(before);
+            }
+            countedRepairs = repairs;
+            if (from < knownFrom) {
+                messages = messages.plus(count(from, knownFrom));
+            }
+            if (from < knownFrom || !messages.byTopic().equals(before.byTopic())) {
+                file.add(
+                        Cause.NOT_ON_MASTER,
+                        State.REPORTED,
+                        Math.min(from, knownFrom),
+                        to,
+                        crc,
+                        messages);
                 same.forEach(file::remove);
                 isSettled = false;
             }
@@ -301,7 +316,11 @@ public final class Losses {
     /** Leaves out the part that was fetched again. */
     private Tally lostFrom(Loss loss, long from) {
         try {
-            return loss.messages().minus(EntryCounts.of(queues, loss.from(), from).entries());
+            return loss.messages()
+                    .minus(EntryCounts.of(queues, loss.from(), from).entries())
+                    .atLeast(
+                            Tally.ofTruncated(
+                                    start.files, start.layout, loss.from(), loss.to(), records));
         } catch (IOException e) {
             return loss.messages(); // too many are better than none
         }

@@ -98,18 +98,15 @@ public final class LossesAtStart {
         file.trySave();
     }
 
-    /** Call before a log that is not flushed for each send is cut at a hole that a power cut has left. */
+    /**
+     * Call before a log that is not flushed for each send is cut at a hole that a power cut has left. All of the rest
+     * counts, since the power cut may have set the confirmed offset back.
+     */
     public void beforeCutAt(long hole) throws IOException {
         long end = confirmed;
-        if (!files.exists(
-                layout.confirmedFile())) { // an asynchronous master acknowledges all it writes
-            try (LogWalk walk =
-                    Tally.walk(files, layout, hole, Long.MAX_VALUE, new RecordScanner())) {
-                for (LogWalk.Step step = walk.next();
-                        step != LogWalk.Step.END;
-                        step = walk.next()) {
-                    end = step == LogWalk.Step.RECORD ? walk.position() : end;
-                }
+        try (LogWalk walk = Tally.walk(files, layout, hole, Long.MAX_VALUE, new RecordScanner())) {
+            for (LogWalk.Step step = walk.next(); step != LogWalk.Step.END; step = walk.next()) {
+                end = step == LogWalk.Step.RECORD ? Math.max(end, walk.position()) : end;
             }
         }
         suspectEnd(hole, end, Tally.ofTail(files, layout, hole, end));

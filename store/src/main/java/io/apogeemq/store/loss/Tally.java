@@ -7,12 +7,16 @@ import io.apogeemq.store.commitlog.LogWalk;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.replica.CommonHistory;
+import io.apogeemq.store.replica.ReplicaLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Numbers of messages by topic. The broker's own records are left out.
@@ -40,13 +44,41 @@ public record Tally(Map<String, Long> byTopic, boolean isComplete) {
     /** Reads the end of a log. Copies don't count, since a master makes them again from their sources. */
     static Tally ofTail(StoreFiles files, StoreLayout layout, long from, long to)
             throws IOException {
+        return of(files, layout, from, to, any -> true);
+    }
+
+    /** The same for the copies in {@code truncated/}, without the records that the log has again. */
+    static Tally ofTruncated(
+            StoreFiles files, StoreLayout layout, long from, long to, ReplicaLog log)
+            throws IOException {
+        Tally all = NOTHING;
+        for (Path copy : files.listDirectories(layout.truncatedDir())) {
+            var pieces = new StoreLayout(copy, copy.resolve("commitlog"));
+            all =
+                    all.plus(
+                            of(
+                                    files,
+                                    pieces,
+                                    from,
+                                    to,
+                                    it ->
+                                            !log.has(
+                                                    CommonHistory.mark(
+                                                            it.recordOffset(), it.record()))));
+        }
+        return all;
+    }
+
+    private static Tally of(
+            StoreFiles files, StoreLayout layout, long from, long to, Predicate<LogWalk> isCounted)
+            throws IOException {
         Map<String, Long> counts = new HashMap<>();
         boolean isComplete = true;
         RecordScanner record = new RecordScanner();
         try (LogWalk walk = walk(files, layout, from, to, record)) {
             for (LogWalk.Step step = walk.next(); step != LogWalk.Step.END; step = walk.next()) {
                 isComplete &= step == LogWalk.Step.RECORD;
-                if (step == LogWalk.Step.RECORD && !record.isCopy()) {
+                if (step == LogWalk.Step.RECORD && !record.isCopy() && isCounted.test(walk)) {
                     String real =
                             TopicName.PARKING.contains(record.topic())
                                     ? record.property(REAL_TOPIC)
@@ -82,6 +114,13 @@ public record Tally(Map<String, Long> byTopic, boolean isComplete) {
         Map<String, Long> sum = new HashMap<>(byTopic);
         other.byTopic.forEach((topic, count) -> sum.merge(topic, count, Long::sum));
         return new Tally(sum, isComplete && other.isComplete);
+    }
+
+    /** Of two counts of the same messages, the higher one for each topic. */
+    Tally atLeast(Tally other) {
+        Map<String, Long> most = new HashMap<>(byTopic);
+        other.byTopic.forEach((topic, count) -> most.merge(topic, count, Math::max));
+        return new Tally(most, isComplete);
     }
 
     Tally minus(Map<String, Long> found) {
