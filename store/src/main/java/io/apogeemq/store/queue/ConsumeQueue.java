@@ -651,6 +651,21 @@ public sealed class ConsumeQueue permits BatchQueue {
         }
     }
 
+    /** Forgets the entries from an offset on. On the dispatch thread, while no flush runs, and right before it adds one. */
+    void endAt(long queueOffset) throws IOException {
+        writeOut();
+        lock.lock();
+        try {
+            replaceTail(TailBuffer.empty(queueOffset));
+            maxOffset = queueOffset;
+            writtenOffset = queueOffset;
+            forcedOffset = Math.min(forcedOffset, queueOffset);
+            compared = Compared.NONE;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Deletes the files; readers then find nothing. */
     void delete() throws IOException {
         lock.lock();

@@ -431,6 +431,12 @@ public final class ConsumeQueueTable implements DerivedStore {
         if (queue == null && !TopicPaths.isSafe(topic)) {
             return Accepted.INVALID;
         }
+        if (queue != null
+                && queue.hasPlace(queueOffset)
+                && !queue.isPacked()
+                && record.physicalOffset() > queue.lastPhysicalOffset()) {
+            repair.dropLostEnd(queue, queueOffset);
+        }
         return switch (forAdding(queue, topic, queueId).add(record, queueOffset, messages)) {
             case NEW -> Accepted.YES;
             case ALREADY_THERE -> Accepted.NOTHING_TO_DO;

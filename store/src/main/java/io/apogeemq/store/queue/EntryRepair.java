@@ -78,6 +78,41 @@ final class EntryRepair {
         }
     }
 
+    /**
+     * Makes room for a new record at a used offset, if no entry from there on has an intact record. A master that has
+     * never seen those records gives their offsets out again. On the dispatch thread.
+     */
+    void dropLostEnd(ConsumeQueue queue, long from) throws IOException {
+        removal.lock();
+        try {
+            long end = queue.maxOffset();
+            for (long at = from; at < end; at++) {
+                if (isRight(queue, at)) {
+                    return;
+                }
+            }
+            logger.warn(
+                    "new messages have got the offsets of damaged ones topic={} queueId={} from={} to={}",
+                    queue.topic(),
+                    queue.queueId(),
+                    from,
+                    end);
+            queue.endAt(from);
+            byte[] zeros = new byte[ENTRIES_PER_CALL * ConsumeQueueEntry.BYTES];
+            for (long at = from; at < end; at += ENTRIES_PER_CALL) {
+                files.write(
+                        queue.directory(),
+                        at,
+                        zeros,
+                        0,
+                        (int) Math.min(end - at, ENTRIES_PER_CALL));
+            }
+            files.force(queue.directory(), from, end);
+        } finally {
+            removal.unlock();
+        }
+    }
+
     private long restore(ConsumeQueue queue, long from) throws IOException {
         Progress begin = unfinished.remove(new Place(queue, from));
         if (begin == null) {
