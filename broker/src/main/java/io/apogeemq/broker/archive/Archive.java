@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,11 +86,30 @@ final class Archive {
 
     /** Empty if the object is missing, or its index is damaged. */
     Optional<ObjectIndex> index(Chain chain, long number) throws IOException {
+        return index(chain.nameOf(number));
+    }
+
+    Optional<ObjectIndex> index(String name) throws IOException {
         try {
-            return Optional.of(reader.index(chain.nameOf(number)));
+            return Optional.of(reader.index(name));
         } catch (NoSuchFileException | DamagedObject e) {
             return Optional.empty();
         }
+    }
+
+    /** A binary search from a number on. All objects before the result are too early, but missing ones make it lower. */
+    long firstObject(Chain chain, long from, Predicate<ObjectIndex> isTooEarly) throws IOException {
+        long low = from;
+        long high = chain.end();
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (index(chain, middle).filter(isTooEarly).isPresent()) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     /** The size of a range of objects, by a listing. */

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -163,6 +164,10 @@ final class ArchiveWriter {
 
     /** One object for each topic that is due; a topic that fails holds up no other. */
     private boolean writeDueTopics() throws IOException {
+        unarchived
+                .topics()
+                .keySet()
+                .forEach(it -> archive.chains.ofTopic(it).ifPresent(this::skipDeleted));
         List<Waiting> all = unarchived.all();
         Set<String> names = all.stream().map(Waiting::topic).collect(Collectors.toSet());
         archive.problems.retain(TOPIC, names);
@@ -220,7 +225,8 @@ final class ArchiveWriter {
         NextObject object = read(chain, waiting);
         if (object.records().messages() == 0) {
             unarchived.forget(chain.topic());
-            skipOnly(chain, object);
+            // Nothing but damage waits, and that must not keep its log file for ever.
+            skip(chain, object.nextOffsets(), object.skipped(), object.deleted());
             return Optional.empty();
         }
         bytesPerMessage.put(
@@ -284,13 +290,22 @@ final class ArchiveWriter {
         }
     }
 
-    /** Nothing but damage waits, and that must not keep its log file for ever. */
-    private void skipOnly(Chain chain, NextObject object) {
-        if (object.skipped() > 0
+    /** Reports at once what the log has lost at its start. The next object may come much later, or never. */
+    private void skipDeleted(Chain chain) {
+        List<Long> next =
+                chain.byQueue(id -> unarchived.from(chain.topic(), Optional.of(chain), id));
+        long deleted =
+                IntStream.range(0, next.size())
+                        .mapToLong(id -> next.get(id) - chain.nextOffset(id))
+                        .sum();
+        skip(chain, next, deleted, deleted);
+    }
+
+    private void skip(Chain chain, List<Long> next, long messages, long deleted) {
+        if (messages > 0
                 && archive.chains.update(
-                        chain.folder(),
-                        now -> now.equals(chain) ? now.continuingAt(object.nextOffsets()) : now)) {
-            reportSkipped(chain.topic(), object.skipped(), object.deleted());
+                        chain.folder(), now -> now.equals(chain) ? now.continuingAt(next) : now)) {
+            reportSkipped(chain.topic(), messages, deleted);
         }
     }
 

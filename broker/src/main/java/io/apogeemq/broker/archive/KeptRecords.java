@@ -53,7 +53,9 @@ final class KeptRecords {
         if (chain == null || lacked >= Math.min(end, chain.nextOffset(queueId))) {
             return;
         }
-        for (long number = firstObject(chain, queueId, lacked); number < chain.end(); number++) {
+        long first =
+                archive.firstObject(chain, chain.first(), it -> it.nextOffset(queueId) <= lacked);
+        for (long number = first; number < chain.end(); number++) {
             ObjectIndex object = archive.index(chain, number).orElse(null);
             if (object == null) {
                 continue;
@@ -92,23 +94,6 @@ final class KeptRecords {
                 }
             }
         }
-    }
-
-    /** No object before this one has the offset. */
-    private long firstObject(Chain chain, int queueId, long queueOffset) throws IOException {
-        long low = chain.first();
-        long high = chain.end();
-        while (low < high) {
-            long middle = (low + high) >>> 1;
-            if (archive.index(chain, middle)
-                    .filter(it -> it.nextOffset(queueId) <= queueOffset)
-                    .isPresent()) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
     }
 
     private List<SourceRecord> read(ObjectIndex object, Block block) throws IOException {

@@ -32,7 +32,7 @@ final class Upkeep {
     private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** A listing that takes longer is repeated for the log's sake only after ten times as long. */
-    private static final long LONG_SURVEY_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long LONG_SURVEY_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** Held during each round and each request of an operator: a listing must not see a deletion half done. */
     final ReentrantLock lock = new ReentrantLock();
@@ -47,6 +47,7 @@ final class Upkeep {
     private final RaisedRetentions retentions;
     private final ForeignObjects foreign;
     private final MissingObjects missing;
+    private final LastCopies lastCopies;
     private final AtomicReference<CompletableFuture<Void>> asked = new AtomicReference<>();
     private volatile long restsUntilNanos;
     private long nextCheckNanos;
@@ -67,6 +68,7 @@ final class Upkeep {
         this.retentions = new RaisedRetentions(archive);
         this.foreign = foreign;
         this.missing = missing;
+        this.lastCopies = new LastCopies(core, archive, unarchived);
         this.removals = removals;
         this.salvage = new Salvage(core, archive, unarchived, foreign);
         this.nextCheckNanos = host.clock().nanoTime();
@@ -80,11 +82,9 @@ final class Upkeep {
         nextSurveyNanos = host.clock().nanoTime();
     }
 
-    /** Completes after a round with a new listing. Any thread. */
+    /** Completes after a round that has compared the log with the archive. Any thread. */
     CompletableFuture<Void> surveyNow(Runnable wake) {
-        if (!host.isMaster()
-                || archive.chains.isUnused()
-                || host.clock().nanoTime() - restsUntilNanos < 0) {
+        if (archive.chains.isUnused() || host.clock().nanoTime() - restsUntilNanos < 0) {
             return CompletableFuture.completedFuture(null);
         }
         var done = new CompletableFuture<Void>();
@@ -101,7 +101,7 @@ final class Upkeep {
     long turn() {
         boolean isBusy = false;
         CompletableFuture<Void> awaited =
-                host.isMaster() && isSettled() ? asked.getAndSet(null) : null;
+                !host.isMaster() || isSettled() ? asked.getAndSet(null) : null;
         lock.lock();
         try {
             if (awaited != null) {
@@ -120,6 +120,9 @@ final class Upkeep {
                 }
             }
             isBusy = host.isMaster() && keepUp(now);
+            if (awaited != null && !host.isMaster()) {
+                lastCopies.saveOldestFile();
+            }
             archive.problems.clear(ACCESS);
             if (awaited != null) {
                 keepChainsInLog();

@@ -236,7 +236,7 @@ public final class RetentionTask implements AutoCloseable {
     }
 
     /**
-     * Runs a check before each series of deletions, so that a holder can keep files whose other copy is
+     * Runs a check right before each deletion, so that a holder can keep files whose other copy is
      * gone. A disk that is near its limit does not wait for it.
      *
      * @param start called by the retention thread; must not block
@@ -290,6 +290,7 @@ public final class RetentionTask implements AutoCloseable {
                 requestedFiles.get() > 0
                         || derivedIsDue
                         || expiryIsDue
+                        || isChecked()
                         || commitLog.writtenOffset() >= lookAtLogEnd;
         long wait = nextNanos - clock.nanoTime();
         if (wait > 0 && !isAsked) {
@@ -306,6 +307,7 @@ public final class RetentionTask implements AutoCloseable {
             goesOn = look(now);
             trouble = "";
         } catch (IOException | RuntimeException e) { // also from what keeps old files
+            check = null;
             requestedFiles.set(0);
             if (trouble.isEmpty()) {
                 log.warn("old files can't be deleted, will retry", e);
@@ -320,8 +322,7 @@ public final class RetentionTask implements AutoCloseable {
     private Duration interval(RetentionConfig now) {
         boolean takesTurns = neighbours.shareTheDisk() && room != DiskRoom.AMPLE;
         Duration most = guard.isRefusing() || takesTurns ? REFUSING_INTERVAL : now.interval();
-        boolean waits = waitsForHolders || (check != null && !isChecked());
-        return Collections.min(List.of(now.interval(), waits ? CARRYING_INTERVAL : most));
+        return Collections.min(List.of(now.interval(), waitsForHolders ? CARRYING_INTERVAL : most));
     }
 
     /** Deletes at most one file; returns whether to continue at once. */
@@ -330,15 +331,20 @@ public final class RetentionTask implements AutoCloseable {
         List<RetentionPlan.Removal> plan = plan(now);
         if (!plan.isEmpty() && !wasChecked && room == DiskRoom.AMPLE) {
             if (check == null || clock.nanoTime() - checkEndNanos >= 0) {
-                check = checkCopies.get();
+                // A slow check still counts when it ends.
+                check =
+                        check == null
+                                ? checkCopies.get()
+                                : CompletableFuture.anyOf(check, checkCopies.get());
+                if (!check.isDone()) {
+                    check.thenRun(loop::wake);
+                }
                 checkEndNanos = clock.nanoTime() + CHECK_NANOS;
             }
             expireMessages(now);
             return isChecked() && look(now);
         }
-        if (plan.isEmpty()) {
-            check = null;
-        }
+        check = null;
         if (!plan.isEmpty() && deletedInRound < now.mostFilesPerRound()) {
             delete(plan.get(0));
             return true;

@@ -4,6 +4,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import java.util.List;
 
 /** Brokers that can't use their archive, or whose archive needs a decision of the operator. */
 final class TroubledArchives implements Check {
@@ -15,10 +16,15 @@ final class TroubledArchives implements Check {
         }
     }
 
+    /** A finding cuts a long text, so each count of lost messages gets its own. */
+    private static List<String> problems(StatusRows status) {
+        String all = status.text("apogee.archiveProblem");
+        return all.isEmpty() ? List.of() : List.of(all.split("; (?=the archive lacks )", -1));
+    }
+
     private static void check(BrokerFacts broker, StatusRows status, Findings findings) {
         String address = broker.node().address();
-        String problem = status.text("apogee.archiveProblem");
-        if (!problem.isEmpty()) {
+        for (String problem : problems(status)) {
             findings.add(
                     Finding.of(Kind.ARCHIVE_FAILS, Severity.CRITICAL, broker.about())
                             .text("problem", problem)
