@@ -131,7 +131,9 @@ final class ElectedMember implements RoleKeeper.Broker {
         LogOffsets at = store.get().offsets();
         boolean flushHangs = flushing.isOverLimit(at.flushed() < at.max(), at.flushed());
         boolean changeHangs =
-                changing.isOverLimit(phase == Phase.CHANGING, at.flushed() + at.dispatched());
+                changing.isOverLimit(
+                        phase == Phase.CHANGING,
+                        at.flushed() + at.dispatched() + store.repairAttempts());
         if (phase == Phase.FAILED || store.isBroken() || flushHangs || changeHangs) {
             return Condition.LEAVING;
         }

@@ -22,12 +22,14 @@ import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.loss.LossesAtStart;
 import io.apogeemq.store.repair.Repairer;
+import io.apogeemq.store.replica.RecordMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -127,6 +129,11 @@ public final class MemberStore implements AutoCloseable {
         return otherMembers;
     }
 
+    /** See {@link Repairer#attempts}. */
+    public long repairAttempts() {
+        return repairer.attempts();
+    }
+
     public LogLender lender() {
         return lender;
     }
@@ -153,7 +160,7 @@ public final class MemberStore implements AutoCloseable {
 
     /** Opens the store for a master's log. */
     public void openAsSlave() throws IOException {
-        openRepaired(false);
+        openRepaired();
         store.follow();
         markReplicated();
         if (config.isElected()) {
@@ -181,7 +188,7 @@ public final class MemberStore implements AutoCloseable {
         if (hadPowerCut) {
             ends.expect(LogEnds.Cause.FAILOVER);
         }
-        openRepaired(isSynchronous);
+        openRepaired();
         boolean endsInDamage = endsInDamage();
         markDamagedEnd();
         truncateLostEnd();
@@ -197,13 +204,38 @@ public final class MemberStore implements AutoCloseable {
         // Also after a clean stop: the store may be an older copy.
         try (Caller client = machine.client()) {
             GroupMembers members = members(config, client);
-            CatchUp catchUp = new CatchUp(config.identity(), store, machine);
+            // Damage to the last records looks like a write that the power cut has torn.
+            boolean mayLack = isIncomplete || hadPowerCut;
+            Duration patience = isSynchronous && mayLack ? SLAVES_TIMEOUT : Duration.ZERO;
             new FetchedLog(store, config.configDir()).begin();
             store.follow();
             store.start();
-            catchUp.run(members, isSynchronous && isIncomplete ? SLAVES_TIMEOUT : Duration.ZERO);
-            otherMembers.runningStandby(client).ifPresent(catchUp::fetchFromStandby);
+            fetch(ends, it -> it.run(members, patience));
+            fetch(ends, it -> otherMembers.runningStandby(client).ifPresent(it::fetchFromStandby));
+        }
+    }
+
+    /** Fetched damage has no queue entries. New messages would get its offsets, and a later repair would be in vain. */
+    private void fetch(LogEnds ends, Consumer<CatchUp> source) throws IOException {
+        long before = store.offsets().max();
+        source.accept(new CatchUp(config.identity(), store, machine));
+        long end = applyAll();
+        if (end == before) {
+            return;
+        }
+        long intactEnd =
+                Math.max(
+                        before,
+                        store.replicaLog().lastRecord(end).map(RecordMark::endOffset).orElse(0L));
+        if (store.repairs().hasDamage(intactEnd, end)) {
+            ends.expect(LogEnds.Cause.LOSS);
+            reopenAt(intactEnd);
+            store.follow();
+            store.start();
             applyAll();
+        }
+        while (store.repairs().reports().pending().keySet().stream().anyMatch(it -> it >= before)) {
+            store.repairs().pause();
         }
     }
 
@@ -223,11 +255,15 @@ public final class MemberStore implements AutoCloseable {
     private void truncateLostEnd() throws IOException {
         OptionalLong intactEnd = store.repairs().awaitRepairOfEnd();
         if (intactEnd.isPresent()) {
-            markIncomplete();
-            close();
-            closed.truncate(intactEnd.getAsLong());
-            open();
+            reopenAt(intactEnd.getAsLong());
         }
+    }
+
+    private void reopenAt(long logEnd) throws IOException {
+        markIncomplete();
+        close();
+        closed.truncate(logEnd);
+        open();
     }
 
     private void requireNotWiped() {
@@ -251,10 +287,9 @@ public final class MemberStore implements AutoCloseable {
 
     /**
      * After a crash, records can be missing between others. The other copies are asked for them before anything is cut.
-     *
-     * @param isSyncMaster then a hole that no slave can fill was never confirmed. Any other flushed log keeps its holes.
+     * A log that is flushed for each send keeps its holes, since they may be damage to what was confirmed.
      */
-    private void openRepaired(boolean isSyncMaster) throws IOException {
+    private void openRepaired() throws IOException {
         confirmedAtStart = closed.confirmedOffset();
         repairer.restoreFiles();
         boolean hadPowerCut = closed.hadPowerCut();
@@ -275,13 +310,13 @@ public final class MemberStore implements AutoCloseable {
             markIncomplete();
         }
         // A hole that no power cut explains is damage, and only this log may have the rest.
-        if (hadPowerCut && (!hasHole || !isSyncFlush || isSyncMaster)) {
+        if (hadPowerCut && (!hasHole || !isSyncFlush)) {
             long whole =
                     hasHole ? closed.wholeFrom(closed.behindChangedBytes()) : closed.wholeBelow();
             if (hasHole && !mayCutAtHole(whole)) {
                 whole = closed.wholeFrom(confirmedAtStart);
             }
-            if (hasHole && !isSyncFlush) {
+            if (hasHole) {
                 new LossesAtStart(files, layout, machine.clock()).beforeCutAt(whole);
             }
             closed.truncate(whole);
@@ -295,12 +330,13 @@ public final class MemberStore implements AutoCloseable {
 
     /** Whoever sets ASYNC_FLUSH accepts that a power cut takes the end of the log. */
     private boolean mayCutAtHole(long hole) throws IOException {
-        Truncation.Consent consent =
-                config.store().flush().isSync()
-                        ? Truncation.Consent.NONE
-                        : Truncation.Consent.GIVEN;
+
         var truncation =
-                new Truncation(hole, Math.max(hole, confirmedAtStart), confirmedAtStart, consent);
+                new Truncation(
+                        hole,
+                        Math.max(hole, confirmedAtStart),
+                        confirmedAtStart,
+                        Truncation.Consent.GIVEN);
         return truncation.decide(closed::canKeep) == Truncation.Verdict.ALLOWED;
     }
 

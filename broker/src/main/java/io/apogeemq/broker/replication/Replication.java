@@ -278,20 +278,18 @@ public final class Replication implements AutoCloseable {
                         ticket,
                         isSynchronous,
                         true);
+        long sharedEnd = shared < marks.size() ? marks.get(shared).endOffset() : 0;
+        boolean differs = ticket == AttachReplicaResponseHeader.NO_TICKET;
         boolean hasLost =
-                ticket == AttachReplicaResponseHeader.NO_TICKET
-                        && hasLost(
-                                shared < marks.size()
-                                        ? marks.get(shared).endOffset()
-                                        : mine.firstOffset(),
-                                header.logEnd());
+                differs && hasLost(Math.max(sharedEnd, mine.firstOffset()), header.logEnd());
+        boolean mayDiscard = differs && site.maySlavesDiscard(sharedEnd, epochs.isPresent());
         OptionalLong cut = new RecentCut(store).find();
         reply.succeed(
                 out -> {
                     answer.write(out);
                     out.put(HAS_LOST_FIELD, hasLost);
                     cut.ifPresent(it -> out.put(RecentCut.NAME, it));
-                    if (site.maySlavesDiscard()) {
+                    if (mayDiscard) {
                         out.put(Standbys.DISCARD_FIELD, true);
                     }
                 },
@@ -301,7 +299,7 @@ public final class Replication implements AutoCloseable {
 
     /**
      * Whether a replica's tail may be the last copy of a part of this log. The replica's confirmed offset can't tell:
-     * that one lags, and a power cut sets it back.
+     * that one lags, and a power cut sets it back. A term that begins just where the logs part may have written that tail.
      */
     private boolean hasLost(long from, long replicaEnd) {
         long to = Math.min(replicaEnd, store.offsets().max());
@@ -310,18 +308,19 @@ public final class Replication implements AutoCloseable {
                     from,
                     epochs.get().all().stream()
                             .mapToLong(it -> it.startOffset())
-                            .filter(it -> it >= from)
+                            .filter(it -> it > from)
                             .reduce(to, Math::min));
         }
         if (ends.isEmpty()) {
-            return false;
+            // A standby passes on only what the active site has confirmed.
+            return site.isStandby() && (!isSynchronous || isDamaged(from, to));
         }
         LogEnds.Start start =
                 ends.get().firstFrom(from).orElse(new LogEnds.Start(to, LogEnds.Cause.RESTART));
         // A synchronous slave that has led in between may have a tail that was never confirmed.
         return start.cause() == LogEnds.Cause.LOSS
                 || (start.cause() == LogEnds.Cause.RESTART && !isSynchronous)
-                || isDamaged(from, Math.min(to, start.logEnd()));
+                || isDamaged(from, start.logEnd() > from ? Math.min(to, start.logEnd()) : to);
     }
 
     private boolean isDamaged(long from, long end) {

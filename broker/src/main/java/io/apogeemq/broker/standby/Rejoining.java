@@ -40,6 +40,9 @@ public final class Rejoining implements Follower.Lookup {
                             + lack(compared, first, store.offsets().max())
                             + ". This site keeps its log, and copies nothing until 'mqadmin standbyRejoin'");
         }
+        if (compared instanceof Result.Follow && site.mayDiscard()) {
+            site.rejoinedAt(store.offsets().max());
+        }
         if (!compared.equals(LogComparison.foreign())) {
             return compared;
         }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +64,7 @@ public final class Repairer {
     private final LogCopies copies;
     private final Clock clock;
     private volatile Counts counts = new Counts(0, 0, 0, Duration.ZERO);
+    private final AtomicLong attempts = new AtomicLong();
     private long waitedNanos; // for copies, since the store was last open
     private final List<LogSpan> mendedWhileClosed = new ArrayList<>();
 
@@ -77,6 +79,11 @@ public final class Repairer {
 
     public Counts counts() {
         return counts;
+    }
+
+    /** Grows while a repair waits for other copies, but not while this disk hangs. */
+    public long attempts() {
+        return attempts.get();
     }
 
     public LogCopies copies() {
@@ -230,6 +237,7 @@ public final class Repairer {
 
     /** @param goesOn false ends a long repair early */
     Attempt attempt(BooleanSupplier goesOn) {
+        attempts.incrementAndGet();
         return new Attempt(copies.open(), goesOn);
     }
 

@@ -3,6 +3,7 @@ package io.apogeemq.broker.standby.site;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
+import io.apogeemq.broker.state.JsonTable;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;
@@ -64,6 +65,7 @@ public final class Site {
     private final StateJournal journal;
     private final SiteTable table;
     private final StandbyTable standby;
+    private final JsonTable<Long> rejoined;
     private final String name;
     private final List<String> standbyOf;
     private final boolean isStandby;
@@ -77,6 +79,11 @@ public final class Site {
         this.journal = state.journal();
         this.table = TABLE.in(host, () -> journal.open(new SiteTable()));
         this.standby = STANDBY_TABLE.in(host, () -> journal.open(new StandbyTable()));
+        this.rejoined =
+                new JsonTable<>(
+                        host.store().smallFiles(),
+                        host.configDir().resolve("rejoinedAt.json"),
+                        in -> in.requireLong("logEnd"));
         this.name = ReplicationKeys.siteName(host.live().values());
         this.standbyOf = host.live().values().addresses(ReplicationKeys.STANDBY_OF);
         this.isStandby = duty.isStandby;
@@ -190,9 +197,21 @@ public final class Site {
         return isStandby && lastSwitch().step() == Step.REJOINED;
     }
 
-    /** The same for the slaves of this broker, which may come when it has the active site's table. */
-    public boolean maySlavesDiscard() {
-        return mayDiscard() || (isStandby && lastSwitch().step() == Step.FORCED);
+    /** Keeps that consent for slaves that come when this standby has the active site's table. */
+    public void rejoinedAt(long logEnd) {
+        rejoined.write(out -> out.beginObject().member("logEnd", logEnd).endObject());
+    }
+
+    /**
+     * Whether an operator has given up what a slave has behind a physical offset.
+     *
+     * @param isElected then another member may have got the consent. No restored or shortened store is elected
+     */
+    public boolean maySlavesDiscard(long from, boolean isElected) {
+        return isStandby
+                && (mayDiscard()
+                        || (isElected && lastSwitch().step() == Step.FORCED)
+                        || rejoined.loadIfReadable().filter(it -> from <= it).isPresent());
     }
 
     /** Appends a switch to the journal. A standby only notes it, until it copies the active site's table. */
