@@ -25,6 +25,7 @@ import java.util.zip.CRC32;
 final class Copies {
     private static final int BODY_POSITION = RecordLayout.headerBytes(8, 8);
     private static final int CHECKSUM_BYTES = 20;
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(BrokerHost.LOG_FILE_BYTES);
 
     private record Scan(byte[] bytes, List<String> names) {}
 
@@ -115,10 +116,15 @@ final class Copies {
                 names.add(text(bytes, at + BODY_POSITION, Producers.NAME_LENGTH));
                 at += bytes.getInt(at);
             } else {
-                at += bytes.getLong(at + RecordLayout.MAGIC) == 0 ? Long.BYTES : 1;
+                at += Math.max(1, zerosAt(bytes, at + RecordLayout.MAGIC));
             }
         }
         return names;
+    }
+
+    private static int zerosAt(ByteBuffer bytes, int at) {
+        int first = bytes.slice(at, bytes.limit() - at).mismatch(ZEROS);
+        return first < 0 ? ZEROS.limit() : first;
     }
 
     private static boolean isIntactRecord(ByteBuffer bytes, int at) {

@@ -68,15 +68,6 @@ final class Ledger {
                 confirmed.stream().map(Message::name).filter(gone::contains).toList());
     }
 
-    /** Replicas follow a master that has deleted its expired log files while the object was there. */
-    void losesObjectWith(List<String> names) {
-        List<String> atMaster = copies.inLog(deployment.master());
-        confirmed.stream()
-                .filter(it -> names.contains(it.name()) && !atMaster.contains(it.name()))
-                .filter(it -> isOlder(it, deployment.plan.logRetention()))
-                .forEach(it -> givenUp.add(it.name()));
-    }
-
     /** Whoever sets {@code ASYNC_FLUSH} accepts that a power cut ends the log at its first hole. */
     void cutPower(BrokerHost broker, long downNanos) {
         List<String> before = copies.inLog(broker);

@@ -129,7 +129,7 @@ final class Mishaps {
         return choices.isEmpty() ? Optional.empty() : Optional.of(time.anyOf(choices));
     }
 
-    private void cutPower(BrokerHost broker, long nanos) {
+    void cutPower(BrokerHost broker, long nanos) {
         remedies.mayBeNeeded();
         ledger.cutPower(broker, nanos);
     }
@@ -224,7 +224,6 @@ final class Mishaps {
 
     void loseObject(String object) {
         log.info("FAULT object={} messages={}", object, copies.inObject(object));
-        ledger.losesObjectWith(copies.inObject(object));
         ledger.blame(
                 () ->
                         time.check(

@@ -407,6 +407,24 @@ class ScriptedMishapsTest {
     }
 
     @Test
+    void doctorCountsWhatAQuietTopicHasLostBeforeItWasArchived() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),
+                it -> {
+                    it.traffic.stop();
+                    it.pass(5);
+                    it.deployment.mountArchive(false);
+                    assertTrue(it.traffic.send(Topic.KEPT));
+                    sendPlain(it, 60);
+                    it.pass(12);
+                    it.mishaps.damage(it.deployment.master(), LOST_FILE, 0, 0, 0);
+                    it.deployment.mountArchive(true);
+                    it.pass(3);
+                    assertEquals(1, it.reports.count(Kind.MESSAGES_LOST, Topic.KEPT));
+                });
+    }
+
+    @Test
     void doctorCountsDamageOnBothSidesOfTheCheckpoint() {
         MishapScenario.play(
                 new Plan(ASYNC_MASTER, 1, false, false, LONG_LOG),

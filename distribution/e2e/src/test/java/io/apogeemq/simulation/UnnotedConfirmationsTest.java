@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.simulation.Deployment.Plan;
 import io.apogeemq.simulation.Deployment.Topic;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,8 +42,8 @@ class UnnotedConfirmationsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"ELECTED", "ASYNC_MASTER"})
-    void membersThatMayConfirmAloneKeepEvenTheirLastSecond(Layout.Kind kind) {
+    @EnumSource(names = {"ELECTED", "SYNC_MASTER", "ASYNC_MASTER"})
+    void membersKeepEvenTheirLastSecond(Layout.Kind kind) {
         zeroTheSamePage(new Plan(kind, 2, true, false, LONG_LOG), 0);
     }
 
@@ -88,6 +89,44 @@ class UnnotedConfirmationsTest {
                 });
     }
 
+    @Test
+    void aSynchronousMasterWaitsForItsSlaveSinceATornEndMayBeDamage() {
+        MishapScenario.play(
+                new Plan(SYNC_MASTER, 2, true, false, LONG_LOG),
+                it -> {
+                    BrokerHost master = it.deployment.master();
+                    sendBehindCheckpoint(it, 0);
+                    cutPower(it.deployment.active().slaves().get(0), 20);
+                    cutPower(master, 2);
+                    it.mishaps.damage(
+                            master,
+                            ZEROED_PAGE,
+                            0,
+                            Mishaps.usedBytes(master.log().get(0L)) - 30,
+                            0);
+                });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SYNC_MASTER", "ASYNC_MASTER"})
+    void doctorCountsAllThatIsSetAsideBehindAHole(Layout.Kind kind) {
+        MishapScenario.play(
+                new Plan(kind, 2, false, false, LONG_LOG),
+                it -> {
+                    BrokerHost master = it.deployment.master();
+                    BrokerHost slave = it.deployment.active().slaves().get(0);
+                    int at = sendBehindCheckpoint(it, 0);
+                    it.pass(12); // all is flushed
+                    for (BrokerHost broker : List.of(slave, master)) {
+                        it.mishaps.cutPower(broker, (broker == slave ? 2 : 4) * SECOND);
+                        forgetConfirmed(broker);
+                    }
+                    it.mishaps.damage(master, ZEROED_PAGE, 0, at, 0);
+                    it.mishaps.damage(master, ZEROED_PAGE, 0, at + 4000, 0);
+                    it.mishaps.damage(slave, SHORTENED_FILE, 0, at + 8000, 0);
+                });
+    }
+
     /** Returns the end of the log before these messages. */
     private static int sendBehindCheckpoint(MishapScenario it, long pauseNanos) {
         it.traffic.stop();
@@ -106,6 +145,10 @@ class UnnotedConfirmationsTest {
 
     private static void cutPower(BrokerHost broker, int seconds) {
         broker.cutPower(seconds * SECOND);
+        forgetConfirmed(broker);
+    }
+
+    private static void forgetConfirmed(BrokerHost broker) {
         if (broker.disk().has(BrokerHost.STORE.resolve("confirmedOffset"))) {
             broker.disk()
                     .damage(BrokerHost.STORE.resolve("confirmedOffset"), 0, new byte[Long.BYTES]);
