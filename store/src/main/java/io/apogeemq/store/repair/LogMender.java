@@ -116,14 +116,27 @@ final class LogMender implements AutoCloseable {
     }
 
     /** The length of the valid records at the start that begin below an offset. */
-    private int validBytes(ByteBuffer bytes, long from, long to) {
+    private int validBytes(ByteBuffer bytes, long from, long to) throws IOException {
         int at = 0;
         while (from + at < to
                 && scanner.inspect(bytes, at, bytes.limit(), from + at, true)
-                        == RecordScanner.RecordCheck.VALID) {
+                        == RecordScanner.RecordCheck.VALID
+                && !changesNextRecord(bytes, from, at + scanner.recordBytes())) {
             at += scanner.recordBytes();
         }
         return at;
+    }
+
+    /** A log that has ended within a damaged record goes on there with newer ones. */
+    private boolean changesNextRecord(ByteBuffer bytes, long from, int end) throws IOException {
+        long next = damage.span().to();
+        if (from + end <= next) {
+            return false;
+        }
+        int overlap = (int) Math.min(from + end - next, PLACE_BYTES);
+        ByteBuffer mine = damage.log().bytes(next, PLACE_BYTES);
+        return isHeader(mine, 0, next)
+                && !mine.slice(0, overlap).equals(bytes.slice((int) (next - from), overlap));
     }
 
     /** Where to go on if the copy is damaged too. A body may hold bytes that pass for a record. */
