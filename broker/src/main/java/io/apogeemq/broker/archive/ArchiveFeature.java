@@ -93,7 +93,7 @@ public final class ArchiveFeature {
         writer.ifPresent(it -> loop("archive", it::turn, "nothing is archived any more"));
         if (isConfigured()) {
             Loop loop = loop("archive-upkeep", upkeep::turn, "archived messages no longer expire");
-            store.retention().checkBeforeDeleting(() -> upkeep.surveyNow(loop::wake));
+            store.retention().checkBeforeDeleting(below -> upkeep.surveyNow(below, loop::wake));
         }
         host.onStop("archive's calls", archive.objects); // first, so that no loop waits for one
         var hold =

@@ -96,7 +96,23 @@ final class KeptRecords {
         }
     }
 
-    private List<SourceRecord> read(ObjectIndex object, Block block) throws IOException {
+    /** Its queue entry proves that a record is of this log, and not of another history or a deleted topic. */
+    boolean hasEntry(SourceRecord record) {
+        return store.storedQueues()
+                .first(record.topic(), record.queueId(), record.queueOffset())
+                .filter(
+                        it ->
+                                it.queueOffset() == record.queueOffset()
+                                        && it.physicalOffset() == record.physicalOffset()
+                                        && it.recordBytes() == record.recordBytes())
+                .filter(
+                        it ->
+                                it.storeTimestamp() == 0
+                                        || it.storeTimestamp() == record.storeTimestamp())
+                .isPresent();
+    }
+
+    List<SourceRecord> read(ObjectIndex object, Block block) throws IOException {
         try {
             return recordsOf(archive.reader.blocks(object, List.of(block)).get(0));
         } catch (DamagedObject e) {

@@ -42,6 +42,7 @@ final class LastCopies {
     private final MessageStore store;
     private final StoredQueues queues;
     private final Archive archive;
+    private final KeptRecords kept;
     private final Unarchived unarchived;
     private final SecureRandom random = new SecureRandom();
 
@@ -50,11 +51,13 @@ final class LastCopies {
         this.store = core.host().store();
         this.queues = store.storedQueues();
         this.archive = archive;
+        this.kept = new KeptRecords(store, archive);
         this.unarchived = unarchived;
     }
 
-    void saveOldestFile() throws IOException {
-        long fileEnd = store.offsets().min() + store.replicaLog().fileBytes();
+    /** A topic that fails holds up no other. */
+    void saveBelow(long logEnd) throws IOException {
+        IOException failure = null;
         for (var archived : unarchived.topics().entrySet()) {
             Optional<Chain> chain = archive.chains.ofTopic(archived.getKey());
             Optional<TopicConfig> topic =
@@ -63,23 +66,30 @@ final class LastCopies {
                             .find(archived.getKey())
                             .map(unarchived::withKeptRetention);
             if (chain.isPresent() && topic.isPresent()) {
-                new OfTopic(chain.get(), topic.get(), archived.getValue(), fileEnd).save();
+                try {
+                    new OfTopic(chain.get(), topic.get(), archived.getValue(), logEnd).save();
+                } catch (IOException e) {
+                    failure = e;
+                }
             }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 
-    /** The messages of one topic in the oldest log file. */
+    /** The messages of one topic in the part of the log that is to go. */
     private final class OfTopic {
         private final Chain chain;
         private final TopicConfig topic;
-        private final long fileEnd;
+        private final long logEnd;
         private final long expiresBefore;
         private final long[] safeBelow; // by queue id
 
-        OfTopic(Chain chain, TopicConfig topic, int queueCount, long fileEnd) {
+        OfTopic(Chain chain, TopicConfig topic, int queueCount, long logEnd) {
             this.chain = chain;
             this.topic = topic;
-            this.fileEnd = fileEnd;
+            this.logEnd = logEnd;
             this.expiresBefore =
                     store.retention()
                             .expiresBefore(Retention.of(topic).orElse(unarchived.logRetention()));
@@ -91,7 +101,6 @@ final class LastCopies {
             if (oldest.isEmpty()) {
                 return;
             }
-            archive.requireHere(chain);
             List<Block> blocks = blocksOfChain(oldest.get().physicalOffset());
             pass(blocks);
             if (oldestAtRisk().isPresent()) {
@@ -116,7 +125,7 @@ final class LastCopies {
         private Optional<Place> firstAtRisk(int queueId) {
             while (true) {
                 Place next = queues.first(chain.topic(), queueId, safeBelow[queueId]).orElse(null);
-                if (next == null || next.physicalOffset() >= fileEnd) {
+                if (next == null || next.physicalOffset() >= logEnd) {
                     return Optional.empty();
                 }
                 safeBelow[queueId] = next.queueOffset();
@@ -143,7 +152,7 @@ final class LastCopies {
             for (long number = first; number < chain.end(); number++) {
                 Optional<ObjectIndex> object = archive.index(chain, number);
                 object.ifPresent(it -> blocks.addAll(it.blocks()));
-                if (object.filter(it -> it.logTo() >= fileEnd).isPresent()) {
+                if (object.filter(it -> it.logTo() >= logEnd).isPresent()) {
                     break;
                 }
             }
@@ -155,23 +164,42 @@ final class LastCopies {
             List<ObjectName> names = new ArrayList<>();
             archive.objects.list(
                     chain.folder() + '/',
-                    object ->
-                            ObjectName.parse(object.name())
-                                    .filter(it -> !chain.has(it))
-                                    .ifPresent(names::add));
+                    object -> ObjectName.parse(object.name()).ifPresent(names::add));
+            if (names.isEmpty()) {
+                archive.requireHere(chain);
+            }
+            names.removeIf(chain::has);
             List<Block> blocks = new ArrayList<>();
             for (ObjectName name : names) {
-                archive.index(name.text()).stream()
-                        .flatMap(it -> it.blocks().stream())
-                        .filter(it -> it.firstPhysicalOffset() < fileEnd && isOfThisLog(it))
-                        .forEach(blocks::add);
+                ObjectIndex object = archive.index(name.text()).orElse(null);
+                if (object == null) {
+                    continue;
+                }
+                if (object.logFrom() >= store.offsets().max() && name.number() >= chain.end()) {
+                    break;
+                }
+                for (Block block : object.blocks()) {
+                    if (isNeeded(block) && isOfThisLog(object, block)) {
+                        blocks.add(block);
+                    }
+                }
             }
             return blocks;
         }
 
-        private boolean isOfThisLog(Block block) {
-            return queues.first(chain.topic(), block.queueId(), block.endOffset() - 1)
-                    .filter(it -> it.physicalOffset() == block.lastPhysicalOffset())
+        private boolean isNeeded(Block block) {
+            return block.queueId() < safeBelow.length
+                    && block.endOffset() > safeBelow[block.queueId()]
+                    && block.firstPhysicalOffset() < logEnd;
+        }
+
+        /** Compares the last record that both should have. */
+        private boolean isOfThisLog(ObjectIndex object, Block block) throws IOException {
+            long end = queues.maxOffset(chain.topic(), block.queueId());
+            return kept.read(object, block).stream()
+                    .filter(it -> it.queueOffset() < end)
+                    .reduce((earlier, later) -> later)
+                    .filter(kept::hasEntry)
                     .isPresent();
         }
 
@@ -179,7 +207,7 @@ final class LastCopies {
             blocks.sort(Comparator.comparingLong(Block::firstOffset));
             for (Block block : blocks) {
                 int queueId = block.queueId();
-                if (queueId < safeBelow.length
+                if (isNeeded(block)
                         && firstAtRisk(queueId).isPresent()
                         && block.firstOffset() <= safeBelow[queueId]) {
                     safeBelow[queueId] = Math.max(safeBelow[queueId], block.endOffset());
@@ -189,7 +217,7 @@ final class LastCopies {
 
         private void upload(int queueId) throws IOException {
             var records = new ObjectBuilder(chain.topic());
-            var limits = new StoredQueues.Limits(fileEnd, OBJECT_BYTES, true);
+            var limits = new StoredQueues.Limits(logEnd, OBJECT_BYTES, true);
             long from = safeBelow[queueId];
             safeBelow[queueId] =
                     Math.max(from + 1, queues.copy(chain.topic(), queueId, from, limits, records));

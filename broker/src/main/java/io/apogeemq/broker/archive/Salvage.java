@@ -158,7 +158,7 @@ final class Salvage {
                                     it ->
                                             it.from() < object.logTo()
                                                     && object.logFrom() < it.to())) {
-                copy(object, this::hasEntry);
+                copy(object, new KeptRecords(store, archive)::hasEntry);
             }
         } catch (DamagedObject | NoSuchFileException e) {
             log.warn("a foreign object can't be read object={}", name, e);
@@ -171,22 +171,6 @@ final class Salvage {
                 .configs()
                 .find(topic)
                 .filter(it -> it.type() == TopicType.FIFO)
-                .isPresent();
-    }
-
-    /** Its queue entry proves that a record is of this log, and not of another history or a deleted topic. */
-    private boolean hasEntry(SourceRecord record) {
-        return store.storedQueues()
-                .first(record.topic(), record.queueId(), record.queueOffset())
-                .filter(
-                        it ->
-                                it.queueOffset() == record.queueOffset()
-                                        && it.physicalOffset() == record.physicalOffset()
-                                        && it.recordBytes() == record.recordBytes())
-                .filter(
-                        it ->
-                                it.storeTimestamp() == 0
-                                        || it.storeTimestamp() == record.storeTimestamp())
                 .isPresent();
     }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -49,6 +50,7 @@ final class Upkeep {
     private final MissingObjects missing;
     private final LastCopies lastCopies;
     private final AtomicReference<CompletableFuture<Void>> asked = new AtomicReference<>();
+    private final AtomicLong askedBelow = new AtomicLong();
     private volatile long restsUntilNanos;
     private long nextCheckNanos;
     private long nextProbeNanos;
@@ -82,13 +84,14 @@ final class Upkeep {
         nextSurveyNanos = host.clock().nanoTime();
     }
 
-    /** Completes after a round that has compared the log with the archive. Any thread. */
-    CompletableFuture<Void> surveyNow(Runnable wake) {
+    /** Completes after a round that has compared the log below a physical offset with the archive. Any thread. */
+    CompletableFuture<Void> surveyNow(long below, Runnable wake) {
         if (archive.chains.isUnused() || host.clock().nanoTime() - restsUntilNanos < 0) {
             return CompletableFuture.completedFuture(null);
         }
-        var done = new CompletableFuture<Void>();
-        asked.set(done);
+        askedBelow.accumulateAndGet(below, Math::max);
+        CompletableFuture<Void> done =
+                asked.updateAndGet(it -> it == null ? new CompletableFuture<>() : it);
         wake.run();
         return done;
     }
@@ -112,6 +115,10 @@ final class Upkeep {
                 archive.objects.check();
                 nextCheckNanos = now + CHECK_NANOS;
             }
+            if (awaited != null && !host.isMaster()) {
+                lastCopies.saveBelow(askedBelow.get());
+                awaited.complete(null);
+            }
             if (host.isStandby()) { // or only its promotion would show that it has another place
                 for (Chain chain : archive.chains.all()) {
                     if (!chain.isDeleted()) {
@@ -120,18 +127,17 @@ final class Upkeep {
                 }
             }
             isBusy = host.isMaster() && keepUp(now);
-            if (awaited != null && !host.isMaster()) {
-                lastCopies.saveOldestFile();
-            }
             archive.problems.clear(ACCESS);
-            if (awaited != null) {
+            if (awaited != null && host.isMaster()) {
                 keepChainsInLog();
                 awaited.complete(null);
             }
         } catch (IOException | RuntimeException e) {
             nextCheckNanos = host.clock().nanoTime();
             archive.problems.set(ACCESS, Problems.describe(e));
-            asked.compareAndSet(null, awaited);
+            if (awaited != null && !awaited.isDone()) {
+                asked.compareAndSet(null, awaited);
+            }
         } finally {
             lock.unlock();
         }

@@ -18,6 +18,7 @@ import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,7 @@ public final class Follower implements AutoCloseable {
 
     private static final Duration FIRST_RETRY = Duration.ofMillis(20);
     private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration ARCHIVE_PATIENCE = Duration.ofMinutes(2);
 
     private final BrokerIdentity identity;
     private final MessageStore store;
@@ -202,6 +204,7 @@ public final class Follower implements AutoCloseable {
             changes.truncate(truncate.logEnd());
         } else if (result instanceof LogComparison.Result.StartOver startOver) {
             requireAllowed(startOver.differentFrom(), next);
+            awaitArchive(startOver.differentFrom());
             log.warn(
                     "the master keeps none of our messages, starting over master={} logEnd={}",
                     from,
@@ -229,6 +232,16 @@ public final class Follower implements AutoCloseable {
             store.failingTasks().succeeded(TASK);
             lastChange.note("connected to master " + from);
             log.info("following the master master={} from={}", from, store.offsets().max());
+        }
+    }
+
+    /** What the master has deleted may be missing in the archive. If that does not answer, {@code truncated/} has to do. */
+    private void awaitArchive(long below) throws IOException {
+        clock.awaitEnd(
+                CompletableFuture.anyOf(store.retention().checkCopiesBelow(below), link.closed()),
+                ARCHIVE_PATIENCE);
+        if (link.closed().isDone()) {
+            throw new ClosedChannelException();
         }
     }
 

@@ -18,6 +18,8 @@ import io.apogeemq.simulation.Deployment.Topic;
 import io.apogeemq.store.crash.SimulatedDisk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mishaps after which the members differ in what they have, or in what they know of it. */
 class ReplicaMishapsTest {
@@ -33,6 +35,25 @@ class ReplicaMishapsTest {
                     assertEquals(
                             1,
                             it.copies.objects().stream()
+                                    .filter(name -> name.contains("-00"))
+                                    .count());
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aStandbyThatStartsOverUploadsOnlyWhatHasVanished(int vanished) {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, true, SHORT_LOG),
+                it -> {
+                    it.pass(4);
+                    it.deployment.standby().orElseThrow().master().kill(25 * SECOND);
+                    it.pass(24);
+                    objectsOf(it, Topic.KEPT).subList(0, vanished).forEach(it.mishaps::loseObject);
+                    it.remedies.heal();
+                    assertEquals(
+                            vanished,
+                            objectsOf(it, Topic.KEPT).stream()
                                     .filter(name -> name.contains("-00"))
                                     .count());
                 });
@@ -160,7 +181,7 @@ class ReplicaMishapsTest {
                     it.deployment.master().kill(SECOND);
                     it.mishaps.replaceDisk(it.deployment.master(), older);
                     it.pass(3);
-                    it.traffic.send(Topic.PLAIN);
+                    assertTrue(it.traffic.send(Topic.PLAIN));
                 });
     }
 

@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,8 +81,8 @@ public final class RetentionTask implements AutoCloseable {
     private volatile long masterLogStart = LEADS;
     private volatile LongSupplier replicasFrom = () -> Long.MAX_VALUE;
     private volatile BooleanSupplier keepsUnexpired = () -> false;
-    private volatile Supplier<CompletableFuture<?>> checkCopies =
-            () -> CompletableFuture.completedFuture(null);
+    private volatile LongFunction<CompletableFuture<?>> checkCopies =
+            below -> CompletableFuture.completedFuture(null);
     private volatile DiskRoom room = DiskRoom.TIGHT; // written by: retention
     private volatile long lookAtLogEnd = Long.MAX_VALUE; // written by: retention
     private volatile RetentionConfig config;
@@ -239,10 +239,15 @@ public final class RetentionTask implements AutoCloseable {
      * Runs a check right before each deletion, so that a holder can keep files whose other copy is
      * gone. A disk that is near its limit does not wait for it.
      *
-     * @param start called by the retention thread; must not block
+     * @param start takes the end of what would go; must not block
      */
-    public void checkBeforeDeleting(Supplier<CompletableFuture<?>> start) {
+    public void checkBeforeDeleting(LongFunction<CompletableFuture<?>> start) {
         checkCopies = start;
+    }
+
+    /** Starts that check for the log below a physical offset. */
+    public CompletableFuture<?> checkCopiesBelow(long physicalOffset) {
+        return checkCopies.apply(physicalOffset);
     }
 
     /** The result of the last check; does not wait for the disk. */
@@ -331,11 +336,9 @@ public final class RetentionTask implements AutoCloseable {
         List<RetentionPlan.Removal> plan = plan(now);
         if (!plan.isEmpty() && !wasChecked && room == DiskRoom.AMPLE) {
             if (check == null || clock.nanoTime() - checkEndNanos >= 0) {
+                CompletableFuture<?> next = checkCopiesBelow(plan.get(0).file().endOffset());
                 // A slow check still counts when it ends.
-                check =
-                        check == null
-                                ? checkCopies.get()
-                                : CompletableFuture.anyOf(check, checkCopies.get());
+                check = check == null ? next : CompletableFuture.anyOf(check, next);
                 if (!check.isDone()) {
                     check.thenRun(loop::wake);
                 }
