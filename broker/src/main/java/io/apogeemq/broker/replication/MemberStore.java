@@ -160,7 +160,7 @@ public final class MemberStore implements AutoCloseable {
 
     /** Opens the store for a master's log. */
     public void openAsSlave() throws IOException {
-        openRepaired();
+        openRepaired(false);
         store.follow();
         markReplicated();
         if (config.isElected()) {
@@ -188,7 +188,7 @@ public final class MemberStore implements AutoCloseable {
         if (hadPowerCut) {
             ends.expect(LogEnds.Cause.FAILOVER);
         }
-        openRepaired();
+        openRepaired(isSynchronous);
         boolean endsInDamage = endsInDamage();
         markDamagedEnd();
         truncateLostEnd();
@@ -287,9 +287,10 @@ public final class MemberStore implements AutoCloseable {
 
     /**
      * After a crash, records can be missing between others. The other copies are asked for them before anything is cut.
-     * A log that is flushed for each send keeps its holes, since they may be damage to what was confirmed.
+     *
+     * @param isSyncMaster then a hole that no slave can fill was never confirmed. Any other flushed log keeps its holes.
      */
-    private void openRepaired() throws IOException {
+    private void openRepaired(boolean isSyncMaster) throws IOException {
         confirmedAtStart = closed.confirmedOffset();
         repairer.restoreFiles();
         boolean hadPowerCut = closed.hadPowerCut();
@@ -310,13 +311,13 @@ public final class MemberStore implements AutoCloseable {
             markIncomplete();
         }
         // A hole that no power cut explains is damage, and only this log may have the rest.
-        if (hadPowerCut && (!hasHole || !isSyncFlush)) {
+        if (hadPowerCut && (!hasHole || !isSyncFlush || isSyncMaster)) {
             long whole =
                     hasHole ? closed.wholeFrom(closed.behindChangedBytes()) : closed.wholeBelow();
             if (hasHole && !mayCutAtHole(whole)) {
                 whole = closed.wholeFrom(confirmedAtStart);
             }
-            if (hasHole) {
+            if (hasHole && !isSyncFlush) {
                 new LossesAtStart(files, layout, machine.clock()).beforeCutAt(whole);
             }
             closed.truncate(whole);
@@ -330,13 +331,12 @@ public final class MemberStore implements AutoCloseable {
 
     /** Whoever sets ASYNC_FLUSH accepts that a power cut takes the end of the log. */
     private boolean mayCutAtHole(long hole) throws IOException {
-
+        Truncation.Consent consent =
+                config.store().flush().isSync()
+                        ? Truncation.Consent.NONE
+                        : Truncation.Consent.GIVEN;
         var truncation =
-                new Truncation(
-                        hole,
-                        Math.max(hole, confirmedAtStart),
-                        confirmedAtStart,
-                        Truncation.Consent.GIVEN);
+                new Truncation(hole, Math.max(hole, confirmedAtStart), confirmedAtStart, consent);
         return truncation.decide(closed::canKeep) == Truncation.Verdict.ALLOWED;
     }
 

@@ -75,7 +75,10 @@ public final class ClosedStore {
         StoreCheckpoint.Found found = StoreCheckpoint.read(files, layout.checkpointFile()).found();
         RecordScanner scanner = new RecordScanner(found::checksumsFrom);
         var log = new FileCopy("this store", files, LogFile.of(files, layout.commitLogDir()));
-        long behind = found.flushedOffset();
+        long behind =
+                config.flush().isSync()
+                        ? log.flushedInTime(found.flushedOffset(), scanner)
+                        : found.flushedOffset();
         try (LogWalk walk =
                 new LogWalk(
                         files,
