@@ -285,8 +285,10 @@ public final class LogWalk implements AutoCloseable {
         int end = Math.min(window.index(window.end()), i + SEARCH_STEP_BYTES) - 8;
         while (i <= end && zeros < range.zerosAtEnd()) {
             if (bytes.getLong(i) == 0) {
-                i += 4; // the magic of a record has no zero byte, so none begins in between
-                zeros += 4;
+                // The magic of a record has no zero byte, so only its size can lie in the zeros.
+int skipped = (window.zerosAt(i) - 4) / 4 * 4;
+i += skipped;
+zeros += skipped;
                 continue;
             }
             zeros = 0;
