@@ -20,7 +20,9 @@ import io.apogeemq.common.topic.MessageQueue;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -60,6 +62,24 @@ class PackedTopicTest {
         awaitOffset(15);
         assertEquals(range(7, 15), offsets(received));
         received.forEach(it -> assertEquals("body-" + it.queueOffset(), TestMessages.bodyOf(it)));
+    }
+
+    @Test
+    void largeAnswersKeepTheirOrderThoughOtherThreadsUnpackThem() {
+        byte[] noise = new byte[40_000];
+        new Random(1).nextBytes(noise);
+        byte[] large = BatchEncoder.encode(Collections.nCopies(2, Message.of(TOPIC, noise)));
+        for (int offset = 0; offset < 40; offset += 2) {
+            store(offset, 2, large);
+        }
+
+        started.add(builder().subscribe(TOPIC).orderly(this::take).build());
+
+        awaitOffset(40);
+        assertEquals(range(0, 40), offsets(received));
+        assertTrue(
+                Thread.getAllStackTraces().keySet().stream()
+                        .anyMatch(it -> it.getName().contains("-unpack-")));
     }
 
     @Test
