@@ -149,6 +149,21 @@ final class LogPipeline {
         onWritten.run();
     }
 
+    /** For a master, whose consumers wait: the thread that has read a slave's report serves them too. */
+    void confirmAndShow() {
+        visibility.update();
+        dispatchThread.showEarly();
+        confirm();
+    }
+
+    /** For a slave, where one wake-up of the dispatch can serve many confirmations. */
+    void confirmAndShowSoon() {
+        visibility.update();
+        if (visibility.confirmedOffset() > dispatched.value()) {
+            dispatchThread.wakeSoon();
+        }
+    }
+
     void confirm() {
         visibility.update();
         if (visibility.confirmedOffset() > dispatchThread.shownBelow()) {

@@ -206,7 +206,7 @@ public final class MessageStore
 
     @Override
     public void confirm() {
-        parts.pipeline.confirm();
+        parts.pipeline.confirmAndShow();
     }
 
     // ---- replication
@@ -242,7 +242,7 @@ public final class MessageStore
     @Override
     public void confirmUpTo(long bound) {
         limitConfirmed(bound);
-        confirm();
+        parts.pipeline.confirmAndShowSoon();
     }
 
     @Override

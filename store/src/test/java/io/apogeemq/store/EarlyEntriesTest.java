@@ -81,6 +81,22 @@ class EarlyEntriesTest {
     }
 
     @Test
+    void theThreadThatConfirmsShowsWhatReplicasHaveAndNoMore() {
+        try (MessageStore store = openWithQueue()) {
+            store.limitConfirmed(store.offsets().max());
+            publish(store, "t", "reported");
+            long reported = store.offsets().max();
+            publish(store, "t", "unconfirmed");
+
+            store.limitConfirmed(reported);
+            store.confirm();
+
+            assertEquals(List.of("first", "reported"), bodies(store, "t", 0, 0));
+            assertEquals(List.of("t0", "t1"), arrivals);
+        }
+    }
+
+    @Test
     void deletesWithItsTopicWhatWasShownEarly() {
         try (MessageStore store = openWithQueue()) {
             CompletableFuture<Void> deleted = store.deleteTopic("t");

@@ -22,9 +22,6 @@ final class LogReceiver {
     private static final int BUFFER_BYTES = 256 << 10;
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    /** Under steady traffic, one wake-up of the dispatch serves the records of this time. */
-    private static final long GATHER_NANOS = Duration.ofMillis(5).toNanos();
-
     private final Link link;
     private final MessageStore store;
     private final boolean isMasterOurs;
@@ -39,7 +36,6 @@ final class LogReceiver {
 
     private long next; // offset of the next byte of the log
     private long confirmed; // by the master
-    private long shownNanos; // when the store last got the confirmed offset
     private int bodyLeft; // bytes until the next header
     private long appendedEnd; // whole records
     private volatile long lastHeardNanos;
@@ -71,7 +67,6 @@ final class LogReceiver {
         this.lastHeardNanos = clock.nanoTime();
         this.reportedEnd = from;
         this.reportedNanos = lastHeardNanos;
-        this.shownNanos = lastHeardNanos - GATHER_NANOS;
     }
 
     /** Introduces the replica; with a proof, if it has credentials. */
@@ -124,11 +119,7 @@ final class LogReceiver {
         if (isSynchronous) {
             store.replicaLog().knownConfirmed().advance(Math.min(confirmed, appendedEnd));
         }
-        // While records are unconfirmed, another header follows: more records, or the confirmation.
-        if (isMasterOurs
-                && !isStandby
-                && (confirmed >= next || lastHeardNanos - shownNanos >= GATHER_NANOS)) {
-            shownNanos = lastHeardNanos;
+        if (isMasterOurs && !isStandby) {
             store.confirmUpTo(confirmed); // last: waking the dispatch would delay the report
         }
     }

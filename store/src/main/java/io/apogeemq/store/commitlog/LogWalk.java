@@ -286,9 +286,9 @@ public final class LogWalk implements AutoCloseable {
         while (i <= end && zeros < range.zerosAtEnd()) {
             if (bytes.getLong(i) == 0) {
                 // The magic of a record has no zero byte, so only its size can lie in the zeros.
-int skipped = (window.zerosAt(i) - 4) / 4 * 4;
-i += skipped;
-zeros += skipped;
+                int skipped = (window.zerosAt(i) - 4) / 4 * 4;
+                i += skipped;
+                zeros += skipped;
                 continue;
             }
             zeros = 0;

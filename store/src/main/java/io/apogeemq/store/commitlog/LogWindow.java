@@ -16,7 +16,7 @@ final class LogWindow implements AutoCloseable {
 
     private static final int DEFAULT_BYTES = 1 << 20;
     private static final int PAGE_BYTES = 4096;
-private static final ByteBuffer ZEROS = ByteBuffer.allocate(PAGE_BYTES);
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(PAGE_BYTES);
 
     private final StoreFiles files;
     private final LongConsumer meter;
@@ -94,12 +94,12 @@ private static final ByteBuffer ZEROS = ByteBuffer.allocate(PAGE_BYTES);
     }
 
     /** The number of zero bytes in a row from an index on, up to a page. */
-int zerosAt(int index) {
-int other = bytes.slice(index, index(end) - index).mismatch(ZEROS);
-return other < 0 ? PAGE_BYTES : other;
-}
+    int zerosAt(int index) {
+        int other = bytes.slice(index, index(end) - index).mismatch(ZEROS);
+        return other < 0 ? PAGE_BYTES : other;
+    }
 
-/** End of the loaded range in the file, exclusive. */
+    /** End of the loaded range in the file, exclusive. */
     long end() {
         return end;
     }

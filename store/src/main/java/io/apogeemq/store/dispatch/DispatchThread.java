@@ -42,7 +42,7 @@ public final class DispatchThread implements AutoCloseable {
     /** More is left to the dispatch thread, whose wake-up is then shared by many records. */
     private static final int MAX_EARLY_BYTES = 16 * 1024;
 
-    /** How long records that were shown early may wait for the dispatch thread. */
+    /** How long records that were shown early, and those of a slave, may wait for the dispatch thread. */
     private static final long FOLLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final CommitLog commitLog;
@@ -116,6 +116,11 @@ public final class DispatchThread implements AutoCloseable {
         thread.wake();
     }
 
+    /** The same if nobody is in a hurry. */
+    public void wakeSoon() {
+        thread.wakeWithin(FOLLOW_NANOS);
+    }
+
     /**
      * Adds the queue entries of a few confirmed records on the calling thread, and calls the listener. That
      * saves a wake-up, which costs more than the rest of a send. Never blocks: it stops at a record that
@@ -137,7 +142,7 @@ public final class DispatchThread implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        thread.wakeWithin(FOLLOW_NANOS);
+        wakeSoon();
     }
 
     private boolean showEarly(long at, long limit) {
