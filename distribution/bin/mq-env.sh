@@ -105,7 +105,8 @@ run_java() {
     # shellcheck disable=SC2046,SC2086
     exec "$JAVA" $(log_options) $(native_access) $(heap_option "$heap") $(compiler_options "$(java_home)") \
         $(unless_given "-XX:MaxDirectMemorySize=$direct" -Xss512k -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
-            -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=30000 \
+            -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 \
+            -XX:Tier4CompileThreshold=200000 -XX:Tier4BackEdgeThreshold=400000 \
             -XX:MetaspaceSize=96m -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
             -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError) $initial_heap \
         ${JAVA_OPT:-} \
