@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,6 +101,38 @@ class RecoveryTest {
         try (MessageStore store = open(config(crashed))) {
             assertEquals(0, store.recordsScannedAtOpen());
             assertEquals(messages(500), bodies(store, "t", 0, 0));
+        }
+    }
+
+    @Test
+    void doesNotReadTheEmptyRestOfTheLogFileAfterACrash() throws IOException {
+        int fileBytes = 128 << 20;
+        StoreConfig large = config(live).toBuilder().sizes(fileBytes, 6000, 4096).build();
+        try (MessageStore store = open(large)) {
+            appendAll(store, 0, 10);
+        }
+        Files.createFile(live.resolve("abort"));
+        var furthest = new LongAccumulator(Math::max, 0);
+        StoreFiles watched =
+                new ForwardingFiles(StoreFiles.onDisk()) {
+                    @Override
+                    public StoreFile open(Path path) throws IOException {
+                        return new ForwardingFile(super.open(path)) {
+                            @Override
+                            public int read(ByteBuffer target, long position) throws IOException {
+                                furthest.accumulate(path.endsWith(LOG_FILE) ? position : 0);
+                                return super.read(target, position);
+                            }
+                        };
+                    }
+                };
+
+        try (MessageStore store =
+                MessageStore.open(
+                                large, ArrivalListener.NONE, Clock.SYSTEM, watched, Loops.threads())
+                        .start()) {
+            assertEquals(messages(10), bodies(store, "t", 0, 0));
+            assertTrue(furthest.get() < fileBytes / 2, "read up to " + furthest);
         }
     }
 

@@ -160,13 +160,13 @@ public final class MappedFile {
     }
 
     /**
-     * Rewrites everything from a position on: after a failed flush the kernel treats pages as clean
+     * Rewrites the pages of a range: after a failed flush the kernel treats pages as clean
      * that are not on disk. Skips pages of zeros, which may be holes on a full disk, and unreadable
      * pages.
      */
-    public void writeAgain(int from) throws IOException {
+    public void writeAgain(int from, int to) throws IOException {
         ByteBuffer scratch = ByteBuffer.allocateDirect(CHUNK_BYTES);
-        for (int at = from / PAGE_BYTES * PAGE_BYTES; at < fileBytes; at += CHUNK_BYTES) {
+        for (int at = from / PAGE_BYTES * PAGE_BYTES; at < to; at += CHUNK_BYTES) {
             int end = Math.min(at + CHUNK_BYTES, fileBytes);
             boolean isReadable = isReadable(at, end, scratch);
             for (int page = at; page < end; page += PAGE_BYTES) {

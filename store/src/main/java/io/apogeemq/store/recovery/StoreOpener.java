@@ -550,7 +550,7 @@ public final class StoreOpener {
         MappedFileQueue segments = before.segments();
         if (!plan.isClean() || end != found.flushedOffset()) {
             recovery.cut(end);
-            force(segments, plan.scanFrom(), before.lastStop().crashed());
+            force(segments, plan.scanFrom(), end, before.lastStop().crashed());
         }
         segments.last().assumeAllocated((int) (end - segments.last().firstOffset()));
         derived.timeSteps().truncate(end);
@@ -577,14 +577,15 @@ public final class StoreOpener {
      * Flushes the recovered log, which may only be in the page cache after a crash. A failed flush
      * before the crash may have left pages that the kernel wrongly considers clean.
      */
-    private static void force(MappedFileQueue segments, long from, boolean crashed)
+    private static void force(MappedFileQueue segments, long from, long end, boolean crashed)
             throws IOException {
         for (int i = 0; i < segments.fileCount(); i++) {
             MappedFile file = segments.file(i);
             if (file.endOffset() > from) {
                 if (crashed) {
                     file.writeAgain(
-                            (int) (Math.max(from, file.firstOffset()) - file.firstOffset()));
+                            (int) (Math.max(from, file.firstOffset()) - file.firstOffset()),
+                            (int) (Math.min(end, file.endOffset()) - file.firstOffset()));
                 }
                 file.force(0, file.fileBytes());
             }
