@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The numbers and names in {@code docs/formats/codes.md} are those of the code. */
 class CodesPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\| `(\\w+)` \\|");
+    private static final Pattern MENTION = Pattern.compile("`([A-Z_]+)` \\((\\d+)\\)");
 
     @Test
     void givesEachCodeItsName() throws IOException {
@@ -25,6 +26,9 @@ class CodesPageTest {
 
         assertNames(ResponseCode.names(), page.substring(0, requests));
         assertNames(RequestCode.names(), page.substring(requests));
+        for (MatchResult it : MENTION.matcher(page).results().toList()) {
+            assertEquals(RequestCode.names().get(Integer.valueOf(it.group(2))), it.group(1));
+        }
     }
 
     private static void assertNames(Map<Integer, String> names, String tables) {

@@ -7,6 +7,8 @@ import io.apogeemq.namesrv.NamesrvConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,11 +25,11 @@ class ConfigurationReferenceTest {
                 """
                 # Configuration reference
 
-                Written from the schemas that read the settings; a test keeps it so.
+                This page is generated from the code.
 
-                A setting is given, in falling order, by the option `-n`, a word `key=value` behind the options,
-                an environment variable `APOGEE_KEY_NAME`, the file of the option `-c` (Java properties) or without
-                `-c` the installation's `conf/broker.conf`, `conf/namesrv.conf` or `conf/controller.conf`, or its default.
+                A setting comes from the first of these that has it: the option `-n`, an argument `key=value` after the options,
+                an environment variable `APOGEE_KEY_NAME`, or the Java properties file that `-c` names. Without
+                `-c`, that file is the installation's `conf/broker.conf`, `conf/namesrv.conf` or `conf/controller.conf`.
 
                 | In the settings | At the start |
                 |---|---|
@@ -49,7 +51,7 @@ class ConfigurationReferenceTest {
                 """
                         + BrokerConfigKeys.SCHEMA.toMarkdown()
                         + "# NameServer\n\n"
-                        + NamesrvConfig.SCHEMA.toMarkdown();
+                        + nameServerSections();
 
         if (Boolean.getBoolean("docs.write")) {
             Files.createDirectories(REFERENCE.getParent());
@@ -57,5 +59,24 @@ class ConfigurationReferenceTest {
         }
 
         assertEquals(expected, Files.readString(REFERENCE));
+    }
+
+    /** A section that only repeats the first rows of the broker's becomes a link to them. */
+    private static String nameServerSections() {
+        String broker = BrokerConfigKeys.SCHEMA.toMarkdown();
+        StringBuilder text = new StringBuilder();
+        for (String section : NamesrvConfig.SCHEMA.toMarkdown().split("(?m)^(?=## )")) {
+            text.append(broker.contains(section.strip()) ? linkToBroker(section) : section);
+        }
+        return text.toString();
+    }
+
+    private static String linkToBroker(String section) {
+        List<String> lines = section.strip().lines().toList();
+        String title = lines.get(0).substring("## ".length());
+        String anchor = title.toLowerCase(Locale.ROOT).replace(' ', '-');
+        String lastKey = lines.get(lines.size() - 1).split("`", -1)[1];
+        return "## %s\n\nA NameServer takes [the broker's keys](#%s), from the first one through `%s`.\n\n"
+                .formatted(title, anchor, lastKey);
     }
 }
