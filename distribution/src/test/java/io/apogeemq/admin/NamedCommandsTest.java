@@ -35,7 +35,8 @@ class NamedCommandsTest {
     private static final Pattern QUOTED =
             Pattern.compile("[`']([a-z]+[A-Z]\\w*)( --?[a-z][^`'\"|\\n]*)");
     private static final Pattern WHOLE_LINE =
-            Pattern.compile("(?m)^(?:\\$ )?(?:[\\w/.]*bin/)?mqadmin (\\w+)((?:\\\\\\n|.)*)");
+            Pattern.compile(
+                    "(?m)^(?:export APOGEE_CONTEXT=.*\\n)?(?:\\$ )?(?:[\\w/.]*bin/)?mqadmin (\\w+)((?:\\\\\\n|.)*)");
     private static final Pattern WORD = Pattern.compile("'[^']*'|\"[^\"]*\"|\\S+");
     private static final Pattern OF_FINDING =
             Pattern.compile("\\.command\\(\\s*\"(\\w+)\"([^;]*);");
@@ -162,8 +163,12 @@ class NamedCommandsTest {
             return Optional.of("no such command")
                     .filter(it -> !Set.of("help", "completion").contains(found.group(1)));
         }
+        boolean hasControllerFromContext =
+                found.group().startsWith("export APOGEE_CONTEXT=")
+                        && command.get().options().hasLongOption("controllerAddress");
+        String line = (hasControllerFromContext ? "-a mq1:9878" : "") + found.group(2);
         List<String> words =
-                WORD.matcher(found.group(2).replace("\\\n", " "))
+                WORD.matcher(line.replace("\\\n", " "))
                         .results()
                         .map(MatchResult::group)
                         .takeWhile(it -> !it.matches("[#|>&<].*"))
