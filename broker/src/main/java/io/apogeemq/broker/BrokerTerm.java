@@ -25,6 +25,7 @@ import io.apogeemq.broker.failover.Takeover;
 import io.apogeemq.broker.feature.ClientPorts;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
+import io.apogeemq.broker.group.AskedSubscriptions;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.group.lock.LockFeature;
 import io.apogeemq.broker.lag.LagFeature;
@@ -194,6 +195,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                     new PullFeature(
                             core,
                             subscriptions.sieves(),
+                            election.map(it -> new AskedSubscriptions(host)),
                             () -> config.pull(),
                             flow,
                             replication::slavesRead);

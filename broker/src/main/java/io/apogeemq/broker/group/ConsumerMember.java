@@ -52,8 +52,15 @@ public final class ConsumerMember {
 
     /** The heap of a member, with its part of the group's snapshot. */
     static long bytes(ClientIdentity client, ConsumerData data) {
-        long bytes = 768 + 4L * data.groupName().length() + 2L * client.clientId().length();
-        for (SubscriptionData it : data.subscriptionDataSet()) {
+        return 768
+                + 4L * data.groupName().length()
+                + 2L * client.clientId().length()
+                + bytes(data.subscriptionDataSet());
+    }
+
+    static long bytes(Iterable<SubscriptionData> subscriptions) {
+        long bytes = 0;
+        for (SubscriptionData it : subscriptions) {
             bytes +=
                     448
                             + 2L

@@ -5,6 +5,7 @@ import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.filter.FilterTable;
 import io.apogeemq.broker.flow.GroupPace;
+import io.apogeemq.broker.group.AskedSubscriptions;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.GroupConfigs;
@@ -26,6 +27,7 @@ import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.remoting.vitals.Stakes;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.ReadRequest;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -47,8 +49,14 @@ public final class PullChecks {
     private final ConsumerGroups consumers;
     private final FilterTable filters;
     private final Sieves sieves;
+    private final Optional<AskedSubscriptions> asked;
 
-    PullChecks(Core core, Sieves sieves, Supplier<PullConfig> config) {
+    PullChecks(
+            Core core,
+            Sieves sieves,
+            Optional<AskedSubscriptions> asked,
+            Supplier<PullConfig> config) {
+        this.asked = asked;
         this.sieves = sieves;
         this.identity = core.host().identity();
         this.config = config;
@@ -67,7 +75,7 @@ public final class PullChecks {
         SubscriptionGroupConfig group = requireGroup(pull, reply); // 3, 4
         TopicConfig topic = requireTopic(pull.topic()); // 5, 6
         requireQueue(topic, pull.queueId(), connection); // 8
-        EntryFilter filter = filter(pull, group, connection); // 9 to 17
+        EntryFilter filter = filter(pull, group, reply); // 9 to 17
         readers.chargePull(pull, topic, reply);
         ReadRequest read = readOf(pull, topic, filter);
         return new Pull(
@@ -135,7 +143,7 @@ public final class PullChecks {
         PullMessageRequestHeader pull = waited.header();
         return PullSysFlag.has(pull.sysFlag(), PullSysFlag.SUBSCRIPTION)
                 ? waited.read().filter()
-                : filter(pull, requireGroup(pull, waited.reply()), waited.reply().connection());
+                : filter(pull, requireGroup(pull, waited.reply()), waited.reply());
     }
 
     /** Hot: one lookup, in a map that is usually empty. */
@@ -161,10 +169,10 @@ public final class PullChecks {
     }
 
     private EntryFilter filter(
-            PullMessageRequestHeader pull, SubscriptionGroupConfig group, Connection connection) {
+            PullMessageRequestHeader pull, SubscriptionGroupConfig group, Reply reply) {
         return PullSysFlag.has(pull.sysFlag(), PullSysFlag.SUBSCRIPTION)
                 ? filters.filter(pull.expressionType(), pull.subscription()) // 9, 17
-                : filterOfHeartbeats(pull, group, connection); // 10 to 17
+                : filterOfHeartbeats(pull, group, reply); // 10 to 17
     }
 
     private void requireBrokerAllows(boolean isLite) {
@@ -249,13 +257,14 @@ public final class PullChecks {
     }
 
     private EntryFilter filterOfHeartbeats(
-            PullMessageRequestHeader pull,
-            SubscriptionGroupConfig settings,
-            Connection connection) {
+            PullMessageRequestHeader pull, SubscriptionGroupConfig settings, Reply reply) {
         ConsumerGroup group = consumers.find(pull.consumerGroup());
         if (!group.hasMembers()) {
-            throw new PullRefused(
-                    ResponseCode.SUBSCRIPTION_NOT_EXIST, "the consumer's group info not exist");
+            return askedOrRefuse(
+                    pull,
+                    reply,
+                    ResponseCode.SUBSCRIPTION_NOT_EXIST,
+                    "the consumer's group info not exist");
         }
         if (group.isBroadcasting() && !settings.consumeBroadcastEnable()) {
             throw new PullRefused(
@@ -265,18 +274,33 @@ public final class PullChecks {
                             + pull.consumerGroup()
                             + "] can not consume by broadcast way");
         }
-        SubscriptionData own = group.subscriptionOrNull(connection, pull.topic());
+        SubscriptionData own = group.subscriptionOrNull(reply.connection(), pull.topic());
         SubscriptionData subscription =
                 sieves.isDisputed(pull) ? own : group.subscriptionOrNull(pull.topic());
         if (subscription == null) {
-            throw new PullRefused(
-                    ResponseCode.SUBSCRIPTION_NOT_EXIST, "the consumer's subscription not exist");
+            return askedOrRefuse(
+                    pull,
+                    reply,
+                    ResponseCode.SUBSCRIPTION_NOT_EXIST,
+                    "the consumer's subscription not exist");
         }
         if (subscription.subVersion() < pull.subVersion()) {
-            throw new PullRefused(
-                    ResponseCode.SUBSCRIPTION_NOT_LATEST, "the consumer's subscription not latest");
+            return askedOrRefuse(
+                    pull,
+                    reply,
+                    ResponseCode.SUBSCRIPTION_NOT_LATEST,
+                    "the consumer's subscription not latest");
         }
         return filters.filter(
                 own != null && own.subVersion() >= pull.subVersion() ? own : subscription);
+    }
+
+    /** While members differ, only a heartbeat tells what the others must not miss. */
+    private EntryFilter askedOrRefuse(
+            PullMessageRequestHeader pull, Reply reply, int code, String remark) {
+        return asked.filter(it -> !sieves.isDisputed(pull))
+                .map(it -> it.findOrAsk(pull, reply))
+                .map(filters::filter)
+                .orElseThrow(() -> new PullRefused(code, remark));
     }
 }

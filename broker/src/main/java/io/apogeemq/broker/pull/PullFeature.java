@@ -8,9 +8,11 @@ import static io.apogeemq.remoting.code.RequestCode.PULL_MESSAGE;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.FlowFeature;
+import io.apogeemq.broker.group.AskedSubscriptions;
 import io.apogeemq.broker.subscription.Sieves;
 import io.apogeemq.remoting.access.Permission;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -23,6 +25,7 @@ public final class PullFeature {
     public PullFeature(
             Core core,
             Sieves sieves,
+            Optional<AskedSubscriptions> asked,
             Supplier<PullConfig> config,
             FlowFeature flow,
             BooleanSupplier slavesRead) {
@@ -33,7 +36,7 @@ public final class PullFeature {
         flow.reads().onChange(longPolls::release);
         core.offsets().afterReset(longPolls::wakeGroup);
 
-        checks = new PullChecks(core, sieves, config);
+        checks = new PullChecks(core, sieves, asked, config);
         var pulls = new PullProcessor(core, checks, longPolls, flow.reads(), slavesRead);
         core.stats()
                 .addStatusRows(

@@ -7,6 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.SendOptions;
+import io.apogeemq.common.message.Message;
+import io.apogeemq.remoting.client.ClientConfig;
+import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Response;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,6 +98,67 @@ class ElectedMasterTest {
         awaitMaster(b, 0);
 
         assertTrue(group.consumers(b, "readers").contains("member-1"));
+    }
+
+    /** After a restart or a hand-over, Apache's consumers would wait for their next heartbeat. */
+    @Test
+    void aConsumerOnANewConnectionIsAskedForItsSubscription() {
+        BrokerServer a = group.startElected("a", PATIENT);
+        awaitMaster(a, 0);
+        traffic.send(0, 1);
+        try (Producer producer = traffic.producer()) {
+            for (String tag : List.of("open", "paid")) {
+                producer.send(
+                        Message.builder("Orders").tags(tag).body("is " + tag).build(),
+                        SendOptions.DEFAULT.withSelector((queues, message) -> queues.get(0)));
+            }
+        }
+        byte[] info =
+                """
+                {"subscriptionSet":[{"topic":"Orders","subString":"paid","subVersion":7}]}
+                """
+                        .getBytes(StandardCharsets.UTF_8);
+        ProcessorTable answering =
+                ProcessorTable.builder()
+                        .on(
+                                RequestCode.GET_CONSUMER_RUNNING_INFO,
+                                (request, reply) ->
+                                        reply.send(RemotingCommand.response(0, null, null, info)))
+                        .build();
+
+        try (var consumer =
+                new RemotingClient(
+                        ClientConfig.DEFAULT, group.loops(), answering, ConnectionListener.NONE)) {
+            Response found =
+                    await().atMost(Duration.ofSeconds(60))
+                            .until(() -> pull(consumer, a, 7), Response::isSuccess);
+
+            String records = new String(found.body(), StandardCharsets.ISO_8859_1);
+            assertTrue(records.contains("is paid") && !records.contains("is open"), records);
+            assertEquals("", group.consumers(a, "readers"), "it is no member yet");
+            assertEquals(ResponseCode.SUBSCRIPTION_NOT_EXIST, pull(consumer, a, 8).code());
+        }
+    }
+
+    private static Response pull(RemotingClient from, BrokerServer broker, long subVersion) {
+        var header =
+                new PullMessageRequestHeader(
+                        "readers",
+                        "Orders",
+                        0,
+                        0,
+                        32,
+                        0,
+                        0,
+                        0,
+                        "",
+                        subVersion,
+                        "TAG",
+                        1 << 20,
+                        -1,
+                        "");
+        var request = RemotingCommand.request(RequestCode.PULL_MESSAGE, header);
+        return Response.take(from.call(broker.address(), request, Duration.ofSeconds(60)).join());
     }
 
     @Test
