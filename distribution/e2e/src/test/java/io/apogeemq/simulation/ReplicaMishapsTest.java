@@ -250,9 +250,17 @@ class ReplicaMishapsTest {
                             it.remedies.empty(other);
                         }
                     }
-                    it.remedies.heal();
-                    assertEquals(
-                            2, it.deployment.active().controllers.group().orElseThrow().epoch());
+                    it.pass(25);
+                    for (int i = 0; i < 700; i++) {
+                        assertTrue(
+                                it.deployment
+                                        .active()
+                                        .controllers
+                                        .group()
+                                        .orElseThrow()
+                                        .hasMaster());
+                        it.time.sleep(SECOND / 10);
+                    }
                 });
     }
 }
