@@ -94,10 +94,7 @@ class ClusterApiTest {
 
     @Test
     void createsOnEveryMasterAndNeverChangesATopicThatExists() {
-        var created =
-                api.json(
-                        "/topics",
-                        "{\"topic\":\"once\",\"messageType\":\"fifo\",\"replicaSets\":\"all\"}");
+        var created = api.json("/topics", "{\"topic\":\"once\",\"messageType\":\"fifo\"}");
 
         assertEquals(2, created.arrayOrEmpty("brokers").size());
         assertProblem(409, "exists", api.post("/topics", "{\"topic\":\"once\",\"queues\":1}"));
@@ -114,9 +111,9 @@ class ClusterApiTest {
     void putsOrderedLiteAndDeduplicatingTopicsOnOneReplicaSet() {
         for (String form :
                 List.of(
-                        "topic=sole-a&messageType=fifo",
-                        "topic=sole-b&messageType=lite",
-                        "topic=sole-c&attributes=dedup.window%3D1m",
+                        "topic=sole-a&replicaSets=auto&messageType=fifo",
+                        "topic=sole-b&replicaSets=auto&messageType=lite",
+                        "topic=sole-c&replicaSets=auto&attributes=dedup.window%3D1m",
                         "topic=sole-d&replicaSets=one")) {
             assertEquals(1, api.json("/topics", form).arrayOrEmpty("brokers").size(), form);
         }

@@ -97,8 +97,8 @@ class MissingBrokerTest {
 
     @Test
     void aTopicForOneReplicaSetIsCreatedOnlyWhenToldTo() {
-        assertRefused(api.post("/topics", "topic=keyed&messageType=fifo"));
-        api.json("/topics", "topic=keyed&messageType=fifo&partial=true");
+        assertRefused(api.post("/topics", "topic=keyed&messageType=fifo&replicaSets=auto"));
+        api.json("/topics", "topic=keyed&messageType=fifo&replicaSets=auto&partial=true");
     }
 
     @Test

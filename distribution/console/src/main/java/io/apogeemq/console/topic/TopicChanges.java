@@ -46,7 +46,7 @@ public final class TopicChanges {
             Optional<TopicType> messageType,
             @Doc("Needed if there are several") String cluster,
             Attributes attributes,
-            @Doc("auto: one for a FIFO, lite or de-duplicating topic, else all") @Default("auto")
+            @Doc("auto: one for a FIFO, lite or de-duplicating topic, else all") @Default("all")
                     ReplicaSets replicaSets,
             @Doc("Put it on one replica set although another is missing") boolean partial) {
         public Creation {

@@ -73,7 +73,7 @@ class ActionsTest {
     void createsATopicWithAQuotaAndAttributes() {
         api.json(
                 "/topics",
-                "topic=limited&replicaSets=all&queues=2&messagesPerSecond=50&bytesPerSecond=none&attributes=dedup.window%3D10m");
+                "topic=limited&queues=2&messagesPerSecond=50&bytesPerSecond=none&attributes=dedup.window%3D10m");
 
         assertEquals(
                 Map.of(Quota.MESSAGES, "50", "dedup.window", "10m"),
