@@ -1,12 +1,15 @@
 package io.apogeemq.namesrv;
 
+import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.NewCertificate;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.tls.OwnCertificate;
 import io.apogeemq.remoting.tls.TlsException;
+import java.net.InetAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,10 +18,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threads: any that may block on the disk.
  */
-record CertificateProcessor(OwnCertificate own) {
+record CertificateProcessor(OwnCertificate own, Guard guard) {
     private static final Logger log = LoggerFactory.getLogger(CertificateProcessor.class);
 
     void install(RemotingCommand request, Reply reply) {
+        // An open server admits anybody, who could put back a key that has leaked.
+        InetAddress peer = reply.connection().remoteAddress().getAddress();
+        if (!guard.config().isEnabled() || !guard.identity(reply.rights(), peer).isSuperUser()) {
+            throw new RequestRefused(
+                    ResponseCode.NO_PERMISSION,
+                    "a certificate needs the checked password of a super user; switch on access control, or use --filesOnly");
+        }
         if (request.body().readableBytes() > NewCertificate.MAX_BYTES) {
             throw RequestRefused.invalid(
                     "certificates have at most " + NewCertificate.MAX_BYTES + " bytes");

@@ -157,7 +157,7 @@ public final class NamesrvServer implements AutoCloseable {
                         new RouteAdminProcessor(routes),
                         new KvProcessor(kv),
                         administrators,
-                        new CertificateProcessor(loops.tls().ownCertificate()),
+                        new CertificateProcessor(loops.tls().ownCertificate(), guard),
                         settings);
         server =
                 part(

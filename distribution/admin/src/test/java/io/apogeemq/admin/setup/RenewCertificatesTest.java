@@ -39,6 +39,7 @@ class RenewCertificatesTest {
     @TempDir Path folder;
     private final List<EventLoops> loops = new ArrayList<>();
     private final List<NamesrvServer> servers = new ArrayList<>();
+    private boolean isGuarded = true;
 
     @AfterEach
     void stop() {
@@ -132,6 +133,18 @@ class RenewCertificatesTest {
         assertEquals(before, CertifiedKey.read(keysIn("localhost")));
     }
 
+    @Test
+    void aServerThatChecksNoPasswordsTakesNoCertificate() throws IOException {
+        isGuarded = false;
+        startWithBrought().issue("node", inDays(90), "127.0.0.1", "localhost");
+        List<Instant> before = served();
+
+        CommandLineRun run = renew("--certificates", folder.resolve("first").toString());
+
+        assertTrue(run.err().contains("--filesOnly"), run::toString);
+        assertEquals(before, served());
+    }
+
     private TestAuthority startWithBrought() throws IOException {
         TestAuthority ca = new TestAuthority(folder.resolve("first"), "ca");
         ca.issue("node", inDays(10), "127.0.0.1", "localhost");
@@ -152,6 +165,8 @@ class RenewCertificatesTest {
                 folder.resolve("admin/context.conf"),
                 List.of(
                         "namesrvAddr=" + String.join(";", addresses),
+                        "accessKey=admin",
+                        "secretKey=hush",
                         "tlsClientTrustCertPath=ca.pem"));
     }
 
@@ -172,7 +187,15 @@ class RenewCertificatesTest {
                 new NamesrvServer(
                         NamesrvConfig.of(
                                 folder.resolve(node),
-                                Map.of("bindAddress", "127.0.0.1", "listenPort", "0")),
+                                Map.of(
+                                        "bindAddress",
+                                        "127.0.0.1",
+                                        "listenPort",
+                                        "0",
+                                        "authorizationEnabled",
+                                        Boolean.toString(isGuarded),
+                                        "initAuthenticationUser",
+                                        "{\"username\":\"admin\",\"password\":\"hush\"}")),
                         io);
         servers.add(server);
         io.tls().prepare();
