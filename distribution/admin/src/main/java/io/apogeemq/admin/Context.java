@@ -138,6 +138,11 @@ public final class Context {
         return value("clusterName");
     }
 
+    /** Whether it names this cluster, or none. */
+    public boolean mayMean(String cluster) {
+        return clusterName().map(cluster::equals).orElse(true);
+    }
+
     /** The file with the authorities that the tools trust. */
     public Optional<Path> trustFile() {
         return value("tlsClientTrustCertPath").map(folder()::resolve);

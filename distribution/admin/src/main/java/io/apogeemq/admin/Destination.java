@@ -2,6 +2,7 @@ package io.apogeemq.admin;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The cluster that a command line means, by its options, its context and the environment.
@@ -12,6 +13,17 @@ import java.util.Optional;
 record Destination(Optional<Context> context, String nameServers, Map<String, String> environment) {
     static final String NAME_SERVERS = "NAMESRV_ADDR";
 
+    /** With a forgotten -b, these would spread an ordered topic, drop offsets, or close every broker. */
+    private static final Set<String> NEED_NAMED_TARGET =
+            Set.of(
+                    "updateTopic",
+                    "updateTopicList",
+                    "importMetadata",
+                    "deleteSubGroup",
+                    "updateBrokerConfig",
+                    "standbyPromote",
+                    "standbyForget");
+
     static Destination of(Arguments arguments, Map<String, String> environment) {
         Optional<Context> context = Context.find(arguments.text(Context.OPTION), environment);
         Map<String, String> merged = context.map(it -> it.over(environment)).orElse(environment);
@@ -20,8 +32,9 @@ record Destination(Optional<Context> context, String nameServers, Map<String, St
     }
 
     /** Other NameServers may mean another cluster, so the context's name and controllers don't go with them. */
-    Optional<String> defaultOf(String longName) {
+    Optional<String> defaultOf(Command command, String longName) {
         return context.filter(it -> it.nameServers().equals(nameServers))
+                .filter(it -> !NEED_NAMED_TARGET.contains(command.name()))
                 .flatMap(it -> it.defaultOf(longName));
     }
 

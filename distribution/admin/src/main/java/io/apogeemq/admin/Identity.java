@@ -16,7 +16,7 @@ import org.apache.commons.cli.Option;
  * @param source where the credentials were found, for messages
  */
 record Identity(Credentials credentials, String source) {
-    private static final String OPTION = "credentials";
+    static final String OPTION = "credentials";
 
     static Option option() {
         return OptionTexts.value(

@@ -222,7 +222,9 @@ public final class MqAdmin {
         Destination destination =
                 Destination.of(given, command.isOffline() ? Map.of() : environment);
         List<String> completed =
-                new ArrayList<>(CommandLines.defaults(options, given, destination::defaultOf));
+                new ArrayList<>(
+                        CommandLines.defaults(
+                                options, given, name -> destination.defaultOf(command, name)));
         completed.addAll(words);
         Arguments arguments = CommandLines.read(options, completed, whyMissing);
         String output = arguments.text("output").orElse("text").toLowerCase(Locale.ROOT);

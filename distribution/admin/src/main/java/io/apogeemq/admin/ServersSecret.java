@@ -34,7 +34,7 @@ public final class ServersSecret {
                 schema.resolver().file(ConfigFile.read(file)).resolve());
     }
 
-    /** Asks the controllers as the user, and as a server if they refuse the user. */
+    /** Asks the controllers as the user, and as a server if they refuse a user that no option names. */
     public static void atControllers(Invocation call, Consumer<Controllers> request) {
         try {
             request.accept(call.admin().controllers());
@@ -42,7 +42,8 @@ public final class ServersSecret {
             if (!Asked.isDenial(e)) {
                 throw e;
             }
-            Optional<Credentials> servers = of(call);
+            Optional<Credentials> servers =
+                    call.arguments().has(Identity.OPTION) ? Optional.empty() : of(call);
             if (servers.isEmpty()) {
                 call.warn(
                         "A controller learns the super users from the masters. If none runs, sign with the accessKey and secretKey of "

@@ -119,6 +119,7 @@ class ApplyTest {
                 cluster.run(
                         apply("topics: {kept: {queues: 2, retention: 1h}, keyed: {queues: 4}}"));
 
+        assertEquals(1, run.exitCode());
         assertTrue(run.out().contains("nothing to change; differences that stay"), run::toString);
         assertTrue(run.err().contains("topicExpand -t keyed -q 4 --keepOrder"), run::err);
         run.errLines().stream()
@@ -126,6 +127,23 @@ class ApplyTest {
                 .forEach(it -> cluster.done(it.replaceFirst(".*'mqadmin (.*)'", "$1")));
         assertEquals(List.of(4, 4), queues("kept"));
         cluster.assertPrints("nothing to change", apply("topics: {kept: {retention: 1h}}"));
+    }
+
+    @Test
+    void failsForWhatItLeavesUndoneAndMakesTheRest() throws IOException {
+        cluster.done(apply("topics: {uneven: {queues: 2}}"));
+        cluster.done("updateTopic -t uneven -r 4 -w 4 -b " + cluster.address("broker-b"));
+        try {
+            cluster.assertFails(
+                    1, "keeps its 4 queues", apply("topics: {uneven: {queues: 2}, rest: }"));
+            assertEquals(List.of(8, 8), queues("rest"));
+            cluster.assertFails(
+                    1, "stays on 2", apply("topics: {rest: {replicaSets: 1}}") + " --dryRun");
+            cluster.assertFails(
+                    1, "left out", apply("groups: {modal: {consumeModes: {absent: POP}}}"));
+        } finally {
+            cluster.done("deleteTopic -c DefaultCluster -t uneven");
+        }
     }
 
     @Test
@@ -255,8 +273,8 @@ class ApplyTest {
                     apply("topics: {%s: {%s}}\ngroups: {%1$s: {%s}}".formatted(name, topic, group));
             List<TopicConfig> before = copies(name);
 
-            var rival = CompletableFuture.runAsync(() -> cluster.assertFails(0, "", apply));
-            cluster.assertFails(0, "", apply);
+            var rival = CompletableFuture.runAsync(() -> assertRunsThrough(apply));
+            assertRunsThrough(apply);
             rival.join();
 
             CommandLineRun again = cluster.run(apply);
@@ -279,6 +297,12 @@ class ApplyTest {
             empty.done(export);
             assertEquals(exported, Files.readString(file));
         }
+    }
+
+    private static void assertRunsThrough(String apply) {
+        CommandLineRun run = cluster.run(apply);
+        assertEquals(
+                run.err().contains("differs from the file") ? 1 : 0, run.exitCode(), run::toString);
     }
 
     private static String some(Random random, String... members) {

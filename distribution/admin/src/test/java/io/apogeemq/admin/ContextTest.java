@@ -19,12 +19,7 @@ class ContextTest {
     @Test
     void givesAddressUserAndClusterWhereverItIsNamed() throws IOException {
         try (GuardedBroker broker = new GuardedBroker(folder)) {
-            String context =
-                    write(
-                            "namesrvAddr=" + broker.nameServer(),
-                            "clusterName=DefaultCluster",
-                            "accessKey=" + GuardedBroker.ROOT,
-                            "secretKey=" + GuardedBroker.ROOT_SECRET);
+            String context = contextOf(broker);
             Map<String, String> stale =
                     Map.of(
                             Context.VARIABLE,
@@ -105,6 +100,61 @@ class ContextTest {
         assertEquals(
                 2,
                 CommandLineRun.of("--context", context, "doctor", "--context", "other").exitCode());
+    }
+
+    @Test
+    void aForgottenBrokerDoesNotWidenARiskyChange() throws IOException {
+        try (GuardedBroker broker = new GuardedBroker(folder)) {
+            String context = " --context " + contextOf(broker);
+            for (String line :
+                    List.of(
+                            "updateTopic -t orders",
+                            "updateTopicList -f topics.json",
+                            "importMetadata -f metadata.json",
+                            "deleteSubGroup -g billing -r true",
+                            "updateBrokerConfig -k brokerPermission -v 4",
+                            "standbyPromote --force",
+                            "standbyForget")) {
+                CommandLineRun run = broker.run(line + context);
+                assertEquals(2, run.exitCode(), line);
+                assertTrue(run.err().contains("missing"), run::err);
+            }
+        }
+    }
+
+    @Test
+    void keepsItsPasswordWhenAnotherClusterGetsANewOne() throws IOException {
+        try (var own = new GuardedBroker(folder.resolve("own"));
+                var other = new GuardedBroker(folder.resolve("other"))) {
+            String context = " --context " + contextOf(own);
+            other.done("updateUser -u operator -p elsewhere -b " + other.address() + context);
+            own.done("listUser" + context);
+        }
+    }
+
+    @Test
+    void getsThePasswordThatAnAppliedFileSets() throws IOException {
+        try (GuardedBroker broker = new GuardedBroker(folder)) {
+            String context = " --context " + contextOf(broker);
+            Files.writeString(folder.resolve("secret"), "it's \\users #2\\");
+            Path file =
+                    Files.writeString(
+                            folder.resolve("users.yaml"),
+                            "users: {operator: {passwordFile: secret}}");
+
+            broker.done("apply -f " + file + context);
+
+            assertEquals(1, broker.run("listUser -c DefaultCluster").exitCode());
+            assertEquals("nothing to change", broker.done("apply -f " + file + context).strip());
+        }
+    }
+
+    private String contextOf(GuardedBroker broker) throws IOException {
+        return write(
+                "namesrvAddr=" + broker.nameServer(),
+                "clusterName=DefaultCluster",
+                "accessKey=" + GuardedBroker.ROOT,
+                "secretKey=" + GuardedBroker.ROOT_SECRET);
     }
 
     private String write(String... lines) throws IOException {

@@ -7,10 +7,13 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
+import io.apogeemq.admin.operation.UserEdit;
+import io.apogeemq.admin.user.ChangeFollowUp;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.ResponseCode;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +76,14 @@ public final class Apply {
         Optional<String> cluster =
                 call.arguments()
                         .text("clusterName")
-                        .or(() -> call.context().flatMap(Context::clusterName));
+                        .or(
+                                () ->
+                                        call.context()
+                                                .filter(
+                                                        it ->
+                                                                it.nameServers()
+                                                                        .equals(call.nameServers()))
+                                                .flatMap(Context::clusterName));
         return ReplicaSet.allOf(call.admin(), cluster, expected);
     }
 
@@ -111,11 +121,25 @@ public final class Apply {
         }
         List<String> done = targets.done();
         plan.changes().stream().filter(it -> done.contains(it.broker())).forEach(made::add);
-        if (targets.failures().values().stream().anyMatch(this::waitsAfter)) {
+        boolean canStillSign = followUp(plan);
+        if (canStillSign && targets.failures().values().stream().anyMatch(this::waitsAfter)) {
             return false;
         }
         report(plan, targets, isDryRun);
         return true;
+    }
+
+    /** Does for changed super users what updateUser does. Returns whether this run's password is still valid. */
+    private boolean followUp(ApplyPlan plan) {
+        Set<UserEdit> edits = new HashSet<>();
+        for (String address : plan.addresses()) {
+            for (UserEdit edit : plan.editedSuperUsers(address)) {
+                if (edits.add(edit)) {
+                    new ChangeFollowUp(call, edit.name(), edit.password()).run(address);
+                }
+            }
+        }
+        return edits.stream().noneMatch(it -> it.name().equals(call.credentials().accessKey()));
     }
 
     private boolean waitsAfter(MqException failure) {
@@ -151,5 +175,9 @@ public final class Apply {
                         + (plan.notes().isEmpty()
                                 ? ""
                                 : "; differences that stay: " + plan.notes().size()));
+        if (!plan.isComplete()) {
+            throw new CommandFailed(
+                    "the cluster still differs from the file; follow the notes above, or change the file");
+        }
     }
 }

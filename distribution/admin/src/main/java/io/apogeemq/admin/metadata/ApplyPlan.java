@@ -1,5 +1,6 @@
 package io.apogeemq.admin.metadata;
 
+import io.apogeemq.admin.operation.UserEdit;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
@@ -54,6 +55,16 @@ final class ApplyPlan {
     /** Where the cluster will differ from the file. */
     List<String> notes() {
         return tables.notes();
+    }
+
+    /** Whether the cluster gets all that the file spells out. */
+    boolean isComplete() {
+        return tables.isComplete();
+    }
+
+    /** The changes of super users that one master has made so far. */
+    List<UserEdit> editedSuperUsers(String address) {
+        return users.get(address).editedSuperUsers();
     }
 
     /** Sentences about the topics and groups that only the cluster has. Another file may declare them. */
@@ -130,7 +141,7 @@ final class ApplyPlan {
                                     name, elsewhere.orElse(SubscriptionGroupConfig.named(name)));
             SubscriptionGroupConfig wanted = group.over(old);
             if (elsewhere.isPresent() && wanted.retryQueueNums() < old.retryQueueNums()) {
-                tables.note(
+                tables.decline(
                         "group '"
                                 + name
                                 + "' keeps its retry queues; when they are consumed, use 'mqadmin updateSubGroup'");

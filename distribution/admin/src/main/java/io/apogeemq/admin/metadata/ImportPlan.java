@@ -33,6 +33,7 @@ final class ImportPlan {
             new HashMap<>(); // by address
     private final Map<String, SortedMap<String, SubscriptionGroupConfig>> groups = new HashMap<>();
     private final Map<String, List<Setting>> settings = new HashMap<>();
+    private boolean isComplete = true;
 
     /**
      * One topic or group on one broker.
@@ -73,6 +74,16 @@ final class ImportPlan {
 
     void note(String text) {
         notes.add(text);
+    }
+
+    /** Notes something that the file asks for and does not get. */
+    void decline(String text) {
+        note(text);
+        isComplete = false;
+    }
+
+    boolean isComplete() {
+        return isComplete;
     }
 
     /** What to send to one master. */
@@ -214,12 +225,12 @@ final class ImportPlan {
                                                 || topics.get(it).containsKey(topic))
                         .toList();
         if (masters.isEmpty()) {
-            notes.add("the " + setting.name() + " is left out: no broker has that topic");
+            decline("the " + setting.name() + " is left out: no broker has that topic");
         }
         for (String address : masters) {
             Optional<List<Setting>> old = present.get(address).settings();
             if (old.isEmpty()) {
-                notes.add(
+                decline(
                         "the "
                                 + setting.name()
                                 + " is left out: broker "

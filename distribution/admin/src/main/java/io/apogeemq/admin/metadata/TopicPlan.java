@@ -57,7 +57,14 @@ final class TopicPlan {
                 return;
             }
             if (set.plans().containsKey(name)) {
-                leave("is left out while it grows or moves", set.plans().get(name), "--status");
+                boolean asksForChange =
+                        existing.stream().anyMatch(it -> !entry.over(it).equals(it));
+                note(
+                        asksForChange,
+                        advice(
+                                "is left out while it grows or moves",
+                                set.plans().get(name),
+                                "--status"));
                 return;
             }
         }
@@ -78,7 +85,8 @@ final class TopicPlan {
         boolean needsOneSet = Placement.needsOneSet(existing.isEmpty() ? fresh : updated.get(0));
         int wanted = replicaSets.orElse(needsOneSet ? 1 : sets.size());
         if (existing.size() > wanted) {
-            plan.note(
+            note(
+                    replicaSets.isPresent(),
                     "topic '%s' stays on %d replica sets, and order and de-duplication hold only within each; write 'replicaSets: %2$d', or use a new topic"
                             .formatted(name, existing.size()));
             return;
@@ -100,10 +108,12 @@ final class TopicPlan {
             // The second case completes a run that was interrupted.
             sets.stream().filter(it -> added.contains(it.name())).forEach(it -> put(it, fresh));
         } else {
-            leave(
-                    "is not on " + added,
-                    "topicExpand",
-                    "-b " + String.join(",", added) + (needsOneSet ? " --keepOrder" : ""));
+            note(
+                    replicaSets.isPresent(),
+                    advice(
+                            "is not on " + added,
+                            "topicExpand",
+                            "-b " + String.join(",", added) + (needsOneSet ? " --keepOrder" : "")));
         }
     }
 
@@ -140,7 +150,7 @@ final class TopicPlan {
         int queues = declared.writeQueueNums();
         TopicConfig resized = declared.withQueueNums(Math.max(old.readQueueNums(), queues), queues);
         String keeps = "keeps its " + old.writeQueueNums() + " queues";
-        if (existing.stream().allMatch(it -> queues < it.writeQueueNums())) {
+        if (queues < old.writeQueueNums()) {
             leave(
                     keeps + ", because fewer would hide messages",
                     "updateTopic",
@@ -220,8 +230,20 @@ final class TopicPlan {
     }
 
     private void leave(String what, String command, String options) {
-        plan.note(
-                "topic '%s' %s; use 'mqadmin %s -t %s %s'"
-                        .formatted(name, what, command, name, options));
+        plan.decline(advice(what, command, options));
+    }
+
+    /** @param isAskedFor false if the topic differs only from a default */
+    private void note(boolean isAskedFor, String text) {
+        if (isAskedFor) {
+            plan.decline(text);
+        } else {
+            plan.note(text);
+        }
+    }
+
+    private String advice(String what, String command, String options) {
+        return "topic '%s' %s; use 'mqadmin %s -t %s %s'"
+                .formatted(name, what, command, name, options);
     }
 }

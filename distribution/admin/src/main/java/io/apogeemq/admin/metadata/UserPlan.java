@@ -26,6 +26,7 @@ final class UserPlan {
     private final List<ImportPlan.Change> changes = new ArrayList<>();
     private final List<Supplier<String>> steps = new ArrayList<>(); // each returns a warning
     private final List<String> notes = new ArrayList<>();
+    private final List<UserEdit> editedSuperUsers = new ArrayList<>();
 
     /** @param signer comes last, since its new password ends the one that this run signs with */
     UserPlan(Users users, String address, List<DeclaredUser> declared, String signer) {
@@ -63,6 +64,10 @@ final class UserPlan {
 
     List<String> notes() {
         return notes;
+    }
+
+    List<UserEdit> editedSuperUsers() {
+        return editedSuperUsers;
     }
 
     void apply(Consumer<String> warnings) {
@@ -112,7 +117,14 @@ final class UserPlan {
             edit.isEnabled()
                     .ifPresent(it -> details.add("enabled: " + old.isEnabled() + " -> " + it));
             changes.add(new ImportPlan.Change(address, "update", "user", name, details.toString()));
-            steps.add(() -> edit.apply(users, address));
+            steps.add(
+                    () -> {
+                        String warning = edit.apply(users, address);
+                        if (old.isSuper()) {
+                            editedSuperUsers.add(edit);
+                        }
+                        return warning;
+                    });
         }
         if (steps.size() > stepsBefore
                 && !old.source().isEmpty()

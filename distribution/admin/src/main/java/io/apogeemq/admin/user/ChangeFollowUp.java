@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
 /** What follows the change of a user: the context gets its new password, and servers that lack the change are named. */
-final class ChangeFollowUp {
+public final class ChangeFollowUp {
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     /** Fewer than the wrong passwords after which a server slows down. */
@@ -34,15 +34,16 @@ final class ChangeFollowUp {
     private final Optional<Secret> password;
 
     /** @param password the user's new one */
-    ChangeFollowUp(Invocation call, String user, Optional<Secret> password) {
+    public ChangeFollowUp(Invocation call, String user, Optional<Secret> password) {
         this.call = call;
         this.user = user;
         this.password = password;
     }
 
     /** @param master one that has made the change */
-    void run(String master) {
-        password.ifPresent(secret -> call.context().ifPresent(it -> updateContext(it, secret)));
+    public void run(String master) {
+        password.ifPresent(
+                secret -> call.context().ifPresent(it -> updateContext(it, master, secret)));
         if (!call.hasNameServers() || !call.credentials().isPresent()) {
             return;
         }
@@ -77,15 +78,15 @@ final class ChangeFollowUp {
                 .orElse(call.credentials());
     }
 
-    private void updateContext(Context context, Secret secret) {
+    private void updateContext(Context context, String master, Secret secret) {
         Path file = context.file();
-        boolean isElsewhere =
-                !call.nameServers().equals(context.nameServers())
-                        || call.arguments()
-                                .text("clusterName")
-                                .filter(it -> !it.equals(context.clusterName().orElse(it)))
-                                .isPresent();
-        if (isElsewhere || !Credentials.readOrNone(file).accessKey().equals(user)) {
+        if (!Credentials.readOrNone(file).accessKey().equals(user)) {
+            return;
+        }
+        if (!isOf(context, master)) {
+            call.warn(
+                    "'%s' keeps its password. If %s belongs to its cluster, set its secretKey to the new one."
+                            .formatted(file, master));
             return;
         }
         try {
@@ -95,6 +96,21 @@ final class ChangeFollowUp {
         } catch (IOException | MqException e) {
             call.warn("'" + file + "' can't be written. Set its secretKey to the new password.");
         }
+    }
+
+    /** The context may hold the only copy of its own cluster's password. */
+    private boolean isOf(Context context, String master) {
+        if (!call.nameServers().equals(context.nameServers())) {
+            return false;
+        }
+        if (!call.arguments().has("brokerAddr")) {
+            return call.arguments().text("clusterName").map(context::mayMean).orElse(true);
+        }
+        return Asked.of(master, () -> call.admin().cluster().brokers())
+                .answer()
+                .orElse(List.of())
+                .stream()
+                .anyMatch(it -> it.address().equals(master) && context.mayMean(it.cluster()));
     }
 
     /** In a file of credentials, only single quotes protect every character. */
