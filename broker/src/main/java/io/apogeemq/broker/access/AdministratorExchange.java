@@ -2,6 +2,7 @@ package io.apogeemq.broker.access;
 
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.remoting.access.Administrator;
 import io.apogeemq.remoting.access.AdministratorReport;
 import io.apogeemq.remoting.access.KeyRing;
 import io.apogeemq.remoting.client.Caller;
@@ -46,6 +47,7 @@ final class AdministratorExchange {
     private final Map<String, Long> dueNanos = new ConcurrentHashMap<>(); // by server
     private final Set<String> refusing = ConcurrentHashMap.newKeySet();
     private UserTable.Content table; // guarded by this; null before the first turn
+    private boolean wasLogOnly; // guarded by this
     private byte[] report; // guarded by this; of that table
 
     AdministratorExchange(
@@ -78,14 +80,22 @@ final class AdministratorExchange {
     @SuppressWarnings("ReferenceEquality") // each change makes a new table
     private synchronized void turn() {
         UserTable.Content now = directory.view().table();
-        if (now != table) {
+        boolean isLogOnly = host.live().isAccessLogOnly();
+        if (now != table || isLogOnly != wasLogOnly) {
+            // While a master only logs, anybody can store a super user in it.
+            List<Administrator> trusted =
+                    administrators.in(now).stream()
+                            .filter(it -> !isLogOnly || it.version() == Administrator.FROM_SETTINGS)
+                            .toList();
             report =
                     new AdministratorReport(
                                     host.identity().clusterName(),
                                     host.identity().brokerName(),
-                                    administrators.in(now))
+                                    trusted,
+                                    0)
                             .seal(keys);
             table = now;
+            wasLogOnly = isLogOnly;
             dueNanos.keySet().retainAll(refusing);
         }
         List<String> servers = new ArrayList<>(host.nameServers());
@@ -112,7 +122,7 @@ final class AdministratorExchange {
             refusing.remove(server);
             AdministratorReport.open(response.body(), keys)
                     .filter(it -> it.cluster().equals(host.identity().clusterName()))
-                    .ifPresent(it -> it.administrators().forEach(administrators::hear));
+                    .ifPresent(administrators::hear);
             if (host.isMaster()) {
                 changes.catchUp();
             }

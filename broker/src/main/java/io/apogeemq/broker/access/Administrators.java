@@ -6,6 +6,9 @@ import io.apogeemq.common.access.User;
 import io.apogeemq.common.access.UserType;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.access.Administrator;
+import io.apogeemq.remoting.access.AdministratorReport;
+import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.WireJson;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Keeps the super users of this replica set in step with those of its cluster. It gives each change a version,
@@ -31,6 +35,7 @@ final class Administrators {
     private final Clock clock;
     private final long startMillis;
     private final Map<String, Heard> heard = new ConcurrentSkipListMap<>();
+    private final AtomicLong highestHeard = new AtomicLong();
 
     Administrators(UserSources outside, Clock clock) {
         this.outside = outside;
@@ -83,26 +88,49 @@ final class Administrators {
             return wasShared ? UserTable.deletion(name, version) : List.of(entry);
         }
         StoredUser stored = StoredUser.read(WireJson.object(entry.value()));
-        boolean isNews =
-                (wasShared || stored.type() == UserType.SUPER)
-                        && outside.keys()
-                                .open(name, stored.sealed())
-                                .map(it -> Administrator.of(stored.toUser(it.secrets()), version))
-                                .filter(it -> old.filter(it::isLike).isEmpty())
-                                .isPresent();
-        return List.of(isNews ? UserTable.entry(stored, version) : entry);
+        if (!wasShared && stored.type() != UserType.SUPER) {
+            return List.of(entry);
+        }
+        Optional<Administrator> news =
+                outside.keys()
+                        .open(name, stored.sealed())
+                        .map(it -> Administrator.of(stored.toUser(it.secrets()), version))
+                        .filter(it -> old.filter(it::isLike).isEmpty());
+        if (news.isPresent() && old.isPresent() && keepsEndedPassword(old.get(), news.get())) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_BUSY,
+                    "this master has missed a change of user '%s'; try again in %d s"
+                            .formatted(name, TIME_FOR_TOOLS.toSeconds()));
+        }
+        return List.of(news.isPresent() ? UserTable.entry(stored, version) : entry);
+    }
+
+    /** With a new version, such a password would return to every server. */
+    private boolean keepsEndedPassword(Administrator old, Administrator next) {
+        Administrator newest = heard.containsKey(old.name()) ? heard.get(old.name()).user() : old;
+        return newest.isDated()
+                && newest.version() > old.version()
+                && next.secrets().stream()
+                        .anyMatch(
+                                it -> old.secrets().contains(it) && !newest.secrets().contains(it));
     }
 
     /** Above all that is known, also if a clock is or was wrong. */
     private long nextVersion(UserTable.Content table, String name) {
         long own = table.versions().getOrDefault(name, 0L);
-        long others = heard.containsKey(name) ? heard.get(name).user().version() : 0;
         return Math.max(
-                Math.max(own, others) + 1, Math.max(clock.millis(), Administrator.FIRST_DATED));
+                Math.max(own, highestHeard.get()) + 1,
+                Math.max(clock.millis(), Administrator.FIRST_DATED));
     }
 
     /** Notes what a name server or controller knows. */
+    void hear(AdministratorReport reply) {
+        highestHeard.accumulateAndGet(reply.highestVersion(), Math::max);
+        reply.administrators().forEach(this::hear);
+    }
+
     void hear(Administrator user) {
+        highestHeard.accumulateAndGet(user.version(), Math::max);
         heard.merge(
                 user.name(),
                 new Heard(user, clock.nanoTime()),
@@ -111,23 +139,26 @@ final class Administrators {
 
     /** The entries that bring the table up to what was heard. */
     List<StateEntry> missedBy(UserTable.Content table) {
-        return heard.values().stream()
-                .filter(it -> isDue(table, it))
-                .flatMap(it -> entriesFor(table, it.user()).stream())
-                .toList();
+        return dueFor(table).stream().flatMap(it -> entriesFor(table, it).stream()).toList();
+    }
+
+    List<Administrator> dueFor(UserTable.Content table) {
+        return heard.values().stream().filter(it -> isDue(table, it)).map(Heard::user).toList();
     }
 
     private boolean isDue(UserTable.Content table, Heard news) {
         Administrator user = news.user();
-        if (user.version()
-                <= table.versions().getOrDefault(user.name(), Administrator.FROM_SETTINGS)) {
+        if (!table.isBehind(user)) {
             return false;
         }
+        boolean lacksOnlyVersion = find(table, user.name()).filter(user::isLike).isPresent();
         if (!user.isDated()) {
-            return table.rows().isEmpty() && table.tombstones().isEmpty();
+            // Until it is stored, a version depends on the settings, and could fall.
+            return (lacksOnlyVersion && !user.isDeleted())
+                    || (table.rows().isEmpty() && table.tombstones().isEmpty());
         }
         return user.version() < startMillis
-                || find(table, user.name()).filter(user::isLike).isPresent()
+                || lacksOnlyVersion
                 || clock.nanoTime() - news.sinceNanos() >= TIME_FOR_TOOLS.toNanos();
     }
 

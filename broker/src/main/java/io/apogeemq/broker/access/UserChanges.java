@@ -7,6 +7,7 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
+import io.apogeemq.remoting.access.Administrator;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.WireJson;
@@ -166,9 +167,11 @@ final class UserChanges {
 
     /** Stores the changes of super users that only other replica sets have got. */
     void catchUp() {
-        if (administrators.missedBy(directory.view().table()).isEmpty()) {
+        List<Administrator> due = administrators.dueFor(directory.view().table());
+        if (due.isEmpty()) {
             return;
         }
+        directory.anticipate(due);
         try {
             confirmations.requireReplicas();
             if (journal.change(() -> administrators.missedBy(directory.view().table()))) {

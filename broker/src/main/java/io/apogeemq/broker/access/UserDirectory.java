@@ -2,7 +2,9 @@ package io.apogeemq.broker.access;
 
 import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.access.AddressSet;
+import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.User;
+import io.apogeemq.remoting.access.Administrator;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,12 +25,18 @@ final class UserDirectory {
 
     static final String INITIAL_USER = "initAuthenticationUser";
 
-    /** @param sources for each user that is not in the table, its file or {@link #INITIAL_USER} */
+    /**
+     * @param sources for each user that is not in the table, its file or {@link #INITIAL_USER}
+     * @param unstored changes of super users that the table still lacks
+     * @param inForce the rules with those changes
+     */
     record View(
             UserTable.Content table,
             List<AclFile> files,
             AccessRules rules,
-            Map<String, String> sources) {
+            Map<String, String> sources,
+            List<Administrator> unstored,
+            AccessRules inForce) {
 
         /** Empty for a user of the table. */
         String sourceOf(String name) {
@@ -42,12 +50,13 @@ final class UserDirectory {
     UserDirectory(UserSources outside) {
         this.outside = outside;
         this.view =
-                new AtomicReference<>(join(UserTable.Content.empty(), outside.files().current()));
+                new AtomicReference<>(
+                        join(UserTable.Content.empty(), outside.files().current(), List.of()));
     }
 
     /** Hot: one volatile read. */
     AccessRules rules() {
-        return view.get().rules;
+        return view.get().inForce;
     }
 
     View view() {
@@ -56,11 +65,17 @@ final class UserDirectory {
 
     void tableChanged(UserTable.Content table) {
         String before = lockedUsers();
-        view.updateAndGet(old -> join(table, old.files));
+        view.updateAndGet(old -> join(table, old.files, old.unstored));
         String problem = lockedUsers();
         if (!problem.isEmpty() && before.isEmpty()) {
             log.error(problem);
         }
+    }
+
+    /** Lets changes count before they are stored, so that a full disk or a missing slave keeps no old password alive. */
+    void anticipate(List<Administrator> changes) {
+        view.updateAndGet(
+                old -> changes.equals(old.unstored) ? old : join(old.table, old.files, changes));
     }
 
     /** Takes what the ACL files hold now. */
@@ -68,7 +83,7 @@ final class UserDirectory {
         view.updateAndGet(
                 old -> {
                     List<AclFile> files = outside.files().current();
-                    return files.equals(old.files) ? old : join(old.table, files);
+                    return files.equals(old.files) ? old : join(old.table, files, old.unstored);
                 });
     }
 
@@ -87,7 +102,7 @@ final class UserDirectory {
                         + " that the master had when they were set, or set new ones with 'mqadmin updateUser'";
     }
 
-    private View join(UserTable.Content table, List<AclFile> files) {
+    private View join(UserTable.Content table, List<AclFile> files, List<Administrator> changes) {
         List<User> users = new ArrayList<>();
         table.rows().values().forEach(row -> users.add(row.user()));
         Map<String, String> sources = new HashMap<>();
@@ -110,6 +125,33 @@ final class UserDirectory {
             }
             white.addAll(outside.isMigrating() ? List.of() : file.whiteAddresses().patterns());
         }
-        return new View(table, files, AccessRules.of(users, AddressSet.of(white)), sources);
+        AccessRules rules = AccessRules.of(users, AddressSet.of(white));
+        List<Administrator> unstored = changes.stream().filter(table::isBehind).toList();
+        return new View(
+                table,
+                files,
+                rules,
+                sources,
+                unstored,
+                unstored.isEmpty() ? rules : changed(rules, unstored));
+    }
+
+    private static AccessRules changed(AccessRules rules, List<Administrator> changes) {
+        List<User> users = new ArrayList<>(rules.users());
+        for (Administrator next : changes) {
+            users.removeIf(it -> it.name().equals(next.name()));
+            if (!next.isDeleted()) {
+                List<Rule> own = rules.user(next.name()).map(User::rules).orElse(List.of());
+                users.add(
+                        new User(
+                                next.name(),
+                                next.secrets(),
+                                next.type(),
+                                next.isEnabled(),
+                                own,
+                                AddressSet.NONE));
+            }
+        }
+        return AccessRules.of(users, rules.whiteAddresses());
     }
 }

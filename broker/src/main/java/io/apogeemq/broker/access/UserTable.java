@@ -64,6 +64,10 @@ final class UserTable implements StateTable {
             return tombstones.contains(name) && !rows.containsKey(name);
         }
 
+        boolean isBehind(Administrator user) {
+            return versions.getOrDefault(user.name(), Administrator.FROM_SETTINGS) < user.version();
+        }
+
         /** Whether this entry would leave its user as it is. */
         boolean has(StateEntry entry) {
             return row(entry.key())

@@ -130,7 +130,14 @@ public final class AdministratorCache {
                         .filter(it -> it.getKey().cluster().equals(report.cluster()))
                         .map(it -> it.getValue().user())
                         .toList();
-        return new AdministratorReport(report.cluster(), report.brokerName(), newest);
+        long highestVersion =
+                highest.entrySet().stream()
+                        .filter(it -> it.getKey().cluster().equals(report.cluster()))
+                        .mapToLong(Map.Entry::getValue)
+                        .max()
+                        .orElse(0);
+        return new AdministratorReport(
+                report.cluster(), report.brokerName(), newest, highestVersion);
     }
 
     /** Of equal versions the first teller's counts, so that the password does not change back and forth. */

@@ -52,7 +52,7 @@ class AdministratorCacheTest {
         assertTakes("second");
 
         cache = new AdministratorCache(CONFIG, file);
-        cache.merge(report("shop", admin(0, "first")));
+        assertEquals(7, cache.merge(report("shop", admin(0, "first"))).highestVersion());
         assertTakes();
         cache.merge(report("shop", admin(7, "second")));
         assertTakes("second");
@@ -105,7 +105,7 @@ class AdministratorCacheTest {
     }
 
     private static AdministratorReport report(String cluster, Administrator user) {
-        return new AdministratorReport(cluster, "broker-a", List.of(user));
+        return new AdministratorReport(cluster, "broker-a", List.of(user), user.version());
     }
 
     private void assertTakes(String... passwords) {

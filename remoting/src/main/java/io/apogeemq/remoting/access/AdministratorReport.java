@@ -13,9 +13,13 @@ import java.util.stream.Stream;
  * nobody else can read or forge it, even without TLS.
  *
  * @param brokerName the replica set that asks
+ * @param highestVersion in a reply, the highest that the server has seen in the cluster, even if no master has it any more
  */
 public record AdministratorReport(
-        String cluster, String brokerName, List<Administrator> administrators) {
+        String cluster,
+        String brokerName,
+        List<Administrator> administrators,
+        long highestVersion) {
     private static final int MAX_BYTES = 1 << 20;
 
     /** No user can have this name, so a stored password can't pass for a report. */
@@ -45,7 +49,8 @@ public record AdministratorReport(
         return new AdministratorReport(
                 in.requireString("cluster"),
                 in.requireString("brokerName"),
-                in.arrayOrEmpty("administrators").toObjects(Administrator::read));
+                in.arrayOrEmpty("administrators").toObjects(Administrator::read),
+                in.longOr("highestVersion", 0));
     }
 
     public byte[] seal(KeyRing keys) {
@@ -58,6 +63,7 @@ public record AdministratorReport(
                 .objects("administrators", administrators)
                 .member("brokerName", brokerName)
                 .member("cluster", cluster)
+                .member("highestVersion", highestVersion)
                 .endObject();
     }
 }

@@ -120,6 +120,37 @@ class ChangedAdministratorTest {
         assertTrue(findings.contains(cluster.nameServers() + " lacks the last change"), findings);
     }
 
+    @Test
+    void aMasterThatCannotStoreTheChangeStillEndsTheOldPassword() {
+        startBroker("a", USERS);
+        succeed(CHANGE);
+
+        cluster.startBroker(
+                "b",
+                USERS.with("brokerName", "b")
+                        .with("brokerRole", "SYNC_MASTER")
+                        .with("totalReplicas", "2")
+                        .with("inSyncReplicas", "2")
+                        .with("minInSyncReplicas", "2"));
+
+        awaitOnly(CHANGED, "b");
+        assertEquals(
+                1, mqadmin("createUser -u any -p secret -b " + cluster.address("b")).exitCode());
+    }
+
+    @Test
+    void aMasterThatOnlyLogsMakesNoSuperUserForOtherServers() {
+        var second = new Credentials("second", "secret-of-the-second");
+        startBroker("a", USERS.with("accessLogOnly", "true"));
+
+        succeed("createUser -u second -t Super -p " + second.secretKey());
+
+        assertFalse(takes("namesrv", second));
+        assertTrue(takes("namesrv", ADMIN));
+        succeed("updateBrokerConfig -c DefaultCluster -k accessLogOnly -v false");
+        await("it is shared", () -> takes("namesrv", second));
+    }
+
     private void startBroker(String name, Settings settings) {
         BrokerServer broker = cluster.startBroker(name, settings.with("brokerName", name));
         await(name + " is registered", () -> broker.health().isReady());
