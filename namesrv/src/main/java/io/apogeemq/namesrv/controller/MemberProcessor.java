@@ -81,7 +81,8 @@ final class MemberProcessor {
                         members.getOrDefault(leader, ""),
                         raft.isLeading(),
                         peers.toString(),
-                        raft.term());
+                        raft.term(),
+                        raft.isNewcomer());
         reply.succeed(header);
     }
 }

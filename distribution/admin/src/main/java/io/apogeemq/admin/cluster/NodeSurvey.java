@@ -6,6 +6,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Replica;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
 /**
  * Which servers of a cluster with controllers do their work at one moment. A node is the host in their addresses.
  *
- * @param controllers by address: whether it answers and knows a leader
+ * @param controllers by address: whether it answers, knows a leader and has caught up
  * @param nameServers by address: whether it answers and knows every master
  * @param minCopies the {@code minInSyncReplicas} of each replica set whose master answers
  */
@@ -47,12 +48,16 @@ record NodeSurvey(
                                 .ifPresent(it -> minCopies.put(name, it)));
         var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
         return new NodeSurvey(
-                ask(peers, it -> !admin.controllers().metadata(it).controllerLeaderId().isEmpty()),
+                ask(peers, it -> canVote(admin.controllers().metadata(it))),
                 ask(
                         admin.nameServers().addresses(),
                         it -> knowsMasters(inspections.brokersAt(it), sets)),
                 sets,
                 minCopies);
+    }
+
+    static boolean canVote(ControllerMetadataResponseHeader controller) {
+        return !controller.controllerLeaderId().isEmpty() && !controller.isNewcomer();
     }
 
     private static Optional<Integer> minCopies(AdminClient admin, String master) {
@@ -86,7 +91,12 @@ record NodeSurvey(
     List<String> gaps(List<String> nodes) {
         List<String> gaps = new ArrayList<>();
         failing(controllers)
-                .forEach(it -> gaps.add("the controller " + it + " is down or knows no leader"));
+                .forEach(
+                        it ->
+                                gaps.add(
+                                        "the controller "
+                                                + it
+                                                + " is down, knows no leader or has not caught up"));
         sets.forEach(
                 (name, set) -> {
                     if (!minCopies.containsKey(name)) {

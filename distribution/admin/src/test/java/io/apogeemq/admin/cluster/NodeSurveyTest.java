@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Replica;
@@ -42,6 +43,16 @@ class NodeSurveyTest {
 
         assertEquals(expected, survey(true, "mq3:1").gaps(NODES));
         assertEquals(expected, survey(true, "mq3:1").againstStopOf("mq1"));
+    }
+
+    @Test
+    void aControllerThatStillCopiesTheDataDoesNotCount() {
+        for (boolean isNewcomer : List.of(true, false)) {
+            var told =
+                    new ControllerMetadataResponseHeader(
+                            "g", "n0", "mq1:2", false, "", 1, isNewcomer);
+            assertEquals(!isNewcomer, NodeSurvey.canVote(told));
+        }
     }
 
     @Test

@@ -44,6 +44,11 @@ public interface Consensus extends AutoCloseable {
     /** Id of the leader, if this member knows one. */
     Optional<String> leaderId();
 
+    /** Whether this member began without data and has not caught up, so that its vote does not count. */
+    default boolean isNewcomer() {
+        return false;
+    }
+
     /** The latest term of Raft that this member knows. */
     long term();
 

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Such a member may have lost its disk, and with it entries that it had acknowledged. If it voted it
  * could help a member to lead that never had them. So votes between newcomers and others do not
- * count. In a new group all members are newcomers and elect a leader among themselves. This does not
+ * count, unless newcomers are the majority: see {@link Voters}. This does not
  * help against a second fault at the same time, such as an old leader that wakes up just then.
  *
  * <p>The file {@code newcomer} in the directory keeps this over restarts.

@@ -14,6 +14,8 @@ import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -31,6 +33,10 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,8 +58,10 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     private final Newcomer newcomer;
     private final GroupIdentity identity;
     private final Roster roster;
+    private final Voters voters;
     private final LogThrottle unreachable = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
     private final LogThrottle foreign = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
+    private final Map<RaftPeerId, FollowerInfo> followers = new ConcurrentHashMap<>();
     private volatile RaftServer server; // null: not started, or closed
     private volatile boolean isDismissed;
 
@@ -63,13 +71,15 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             LeaderContact contact,
             Newcomer newcomer,
             GroupIdentity identity,
-            Roster roster) {
+            Roster roster,
+            Voters voters) {
         this.client = client;
         this.config = config;
         this.contact = contact;
         this.newcomer = newcomer;
         this.identity = identity;
         this.roster = roster;
+        this.voters = voters;
     }
 
     /** How Ratis finds this link: it creates an object of this class by its name. */
@@ -148,7 +158,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             throw new RequestRefused(
                     ResponseCode.CONTROLLER_INVALID_REQUEST, "this controller is in another group");
         }
-        if (call == RaftCall.VOTE && header.isNewcomer() != newcomer.isNew()) {
+        if (call == RaftCall.VOTE && !mayVote(request, header.isNewcomer())) {
             throw new RequestRefused(
                     ResponseCode.SYSTEM_BUSY, "a member that may have lost its data has no vote");
         }
@@ -167,6 +177,21 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         }
     }
 
+    private boolean mayVote(RemotingCommand request, boolean isCandidateNew) throws IOException {
+        if (!newcomer.isNew()) {
+            return !isCandidateNew;
+        }
+        String candidate =
+                RequestVoteRequestProto.parseFrom(request.bodyBytes())
+                        .getServerRequest()
+                        .getRequestorId()
+                        .toStringUtf8();
+        if (roster.members().containsKey(candidate)) {
+            voters.heard(candidate, isCandidateNew);
+        }
+        return voters.mayElect(isCandidateNew);
+    }
+
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         var reply =
@@ -175,7 +200,10 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         if (reply.getShouldShutdown()) {
             isDismissed = true;
         }
-        return reply;
+        // Ratis counts no vote that names an empty log, but Voters has decided that already.
+        return reply.getLastEntry().getTerm() > 0
+                ? reply
+                : reply.toBuilder().clearLastEntry().build();
     }
 
     @Override
@@ -190,8 +218,28 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                     request.getServerRequest().getReplyId().toStringUtf8(),
                     request.getLeaderTerm(),
                     sentNanos);
+            startOverIfEmptied(reply);
         }
         return reply;
+    }
+
+    /** Ratis trusts what a follower once had, so it would send an emptied one nothing until the next command. */
+    private void startOverIfEmptied(AppendEntriesReplyProto reply) {
+        FollowerInfo follower =
+                followers.get(RaftPeerId.valueOf(reply.getServerReply().getReplyId()));
+        if (reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY
+                && reply.getNextIndex() == RaftLog.LEAST_VALID_LOG_INDEX
+                && follower != null) {
+            follower.setSnapshotIndex(
+                    RaftLog.INVALID_LOG_INDEX); // the only way to lower its match index
+        }
+    }
+
+    @Override
+    public LogAppender newLogAppender(
+            RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
+        followers.put(follower.getId(), follower);
+        return ServerFactory.super.newLogAppender(leader, state, follower);
     }
 
     @Override

@@ -95,10 +95,14 @@ public final class RaftNode implements Consensus {
             this.identity = new GroupIdentity(config, data);
             this.newcomer =
                     new Newcomer(config.directory(), data, machine::getLastAppliedTermIndex);
-            this.link = new RaftLink(client, config, contact, newcomer, identity, roster);
+            List<PeerStatus> others =
+                    newcomer.isNew() || !identity.hadData() ? askOthers(client) : List.of();
+            var voters = new Voters(roster::isMajorityWith);
+            others.forEach(it -> voters.heard(it.id(), it.isNewcomer()));
+            this.link = new RaftLink(client, config, contact, newcomer, identity, roster, voters);
             this.changes = new MemberChanges(config, client, identity, roster, this::division);
             // Without peers Ratis neither votes nor stands for election until a leader adds it.
-            this.server = newServer(mustBeAdded(client) ? List.of() : Roster.peers(config.peers()));
+            this.server = newServer(mustBeAdded(others) ? List.of() : Roster.peers(config.peers()));
         } catch (IOException e) {
             throw new MqException(
                     ErrorCategory.FAULT,
@@ -111,19 +115,17 @@ public final class RaftNode implements Consensus {
     }
 
     /** Whether this member is empty, and a listed one is in a group without it. */
-    private boolean mustBeAdded(Caller client) {
-        if (identity.hadData()) {
-            return false;
-        }
+    private boolean mustBeAdded(List<PeerStatus> others) {
+        return !identity.hadData()
+                && others.stream().anyMatch(it -> !it.members().containsKey(config.selfId()));
+    }
+
+    private List<PeerStatus> askOthers(Caller client) {
         Map<String, String> others = new TreeMap<>(config.peers());
         others.remove(config.selfId());
-        for (PeerStatus peer : PeerStatus.ask(client, others).values()) {
-            if (peer.group().equals(config.group())
-                    && !peer.members().containsKey(config.selfId())) {
-                return true;
-            }
-        }
-        return false;
+        return PeerStatus.ask(client, others).values().stream()
+                .filter(it -> it.group().equals(config.group()))
+                .toList();
     }
 
     private RaftServer newServer(List<RaftPeer> peers) throws IOException {
@@ -343,6 +345,11 @@ public final class RaftNode implements Consensus {
     @Override
     public Optional<String> leaderId() {
         return Optional.ofNullable(division().getInfo().getLeaderId()).map(RaftPeerId::toString);
+    }
+
+    @Override
+    public boolean isNewcomer() {
+        return newcomer.isNew();
     }
 
     @Override

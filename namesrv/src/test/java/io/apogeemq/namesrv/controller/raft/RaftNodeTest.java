@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -105,6 +106,51 @@ class RaftNodeTest extends RaftGroupFixture {
 
         start("n0");
         assertEquals(2, confirmedState().groups().size());
+    }
+
+    @Test
+    void twoEmptyMembersCopyTheOneThatHasData() throws Exception {
+        choosePorts(3);
+        peers.keySet().forEach(this::start);
+        commit("a");
+        ControllerState expected = confirmedState();
+        awaitVoters();
+        awaitEverywhere(expected);
+        for (String id : List.of("n1", "n2")) {
+            stop(id);
+            delete(id);
+        }
+        await().atMost(LONG).until(() -> !running.get("n0").node.isLeading());
+
+        start("n1");
+        start("n2");
+
+        assertEquals(expected, confirmedState());
+        awaitEverywhere(expected);
+    }
+
+    @Test
+    void anEmptiedFollowerCatchesUpInAQuietGroup() throws Exception {
+        choosePorts(3);
+        peers.keySet().forEach(this::start);
+        commit("a");
+        awaitVoters();
+        awaitEverywhere(confirmedState());
+        String follower = leaderId().equals("n0") ? "n1" : "n0";
+
+        stop(follower);
+        delete(follower);
+        start(follower);
+
+        awaitEverywhere(confirmedState());
+    }
+
+    private void awaitEverywhere(ControllerState expected) {
+        await().atMost(LONG)
+                .untilAsserted(
+                        () ->
+                                running.values()
+                                        .forEach(it -> assertEquals(expected, it.node.state())));
     }
 
     @Test

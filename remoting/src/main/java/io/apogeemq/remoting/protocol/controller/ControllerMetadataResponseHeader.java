@@ -13,6 +13,7 @@ import java.util.Objects;
  *
  * @param peers {@code id:host:port;} for each member
  * @param term of Raft; 0 from RocketMQ's controllers and older ones of ours
+ * @param isNewcomer whether it began without data, and has no vote yet
  */
 public record ControllerMetadataResponseHeader(
         String group,
@@ -20,7 +21,8 @@ public record ControllerMetadataResponseHeader(
         @Wire.Sparse String controllerLeaderAddress,
         boolean isLeader,
         String peers,
-        @Wire.Sparse long term)
+        @Wire.Sparse long term,
+        @Wire.Name("newcomer") @Wire.Sparse boolean isNewcomer)
         implements BoundHeader {
 
     public ControllerMetadataResponseHeader {
@@ -28,6 +30,17 @@ public record ControllerMetadataResponseHeader(
         Objects.requireNonNull(controllerLeaderId, "controllerLeaderId");
         Objects.requireNonNull(controllerLeaderAddress, "controllerLeaderAddress");
         Objects.requireNonNull(peers, "peers");
+    }
+
+    /** Of a controller that has a vote. */
+    public ControllerMetadataResponseHeader(
+            String group,
+            String controllerLeaderId,
+            String controllerLeaderAddress,
+            boolean isLeader,
+            String peers,
+            long term) {
+        this(group, controllerLeaderId, controllerLeaderAddress, isLeader, peers, term, false);
     }
 
     public static ControllerMetadataResponseHeader read(HeaderFields in) {
