@@ -8,6 +8,7 @@ import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.file.Neighbours;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.flush.FlushConfig;
+import io.apogeemq.store.retention.DiskRoom;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,15 +30,19 @@ class SharedDiskTest {
     private MessageStore quiet;
 
     private void open(Map<String, Integer> disks) {
+        open(disks, 60);
+    }
+
+    private void open(Map<String, Integer> disks, int messagesOfReplica) {
         disk.totalBytes = DISK_BYTES;
         disk.usableBytes.set(DISK_BYTES);
         Map<String, StoreFiles> files = Neighbours.share(disk, disks);
-        busy = filled("busy", files);
+        busy = filled("busy", files, messagesOfReplica);
         busy.retention().followMaster(0);
-        quiet = filled("quiet", files);
+        quiet = filled("quiet", files, 30);
     }
 
-    private MessageStore filled(String name, Map<String, StoreFiles> files) {
+    private MessageStore filled(String name, Map<String, StoreFiles> files, int messages) {
         StoreConfig config =
                 StoreFixture.config(root.resolve(name)).toBuilder()
                         .retention(StoreFixture.retention(0.85, Duration.ofDays(3)))
@@ -48,7 +53,7 @@ class SharedDiskTest {
         MessageStore store =
                 MessageStore.open(config, ArrivalListener.NONE, clock, files.get(name), own)
                         .start();
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < messages; i++) {
             StoreFixture.append(store, "t", 0, "p".repeat(10_000));
         }
         StoreFixture.awaitDispatched(store);
@@ -85,8 +90,20 @@ class SharedDiskTest {
     }
 
     @Test
-    void passesOverAFileThatStaysBeforeMessagesAreRefused() {
+    void givesUpNoFileForALargerStoreWhoseOlderFileStays() {
         open(Map.of("busy", 1, "quiet", 1));
+
+        roundsAt(95, 10);
+
+        assertEquals(0, quiet.offsets().min());
+        assertEquals(DiskRoom.STUCK, quiet.retention().room());
+        roundsAt(84, 1);
+        assertEquals(DiskRoom.TIGHT, quiet.retention().room());
+    }
+
+    @Test
+    void passesOverASmallerStoreWhoseFileStays() {
+        open(Map.of("busy", 1, "quiet", 1), 15);
 
         roundsAt(95, 3);
         assertEquals(0, quiet.offsets().min());

@@ -14,7 +14,6 @@ import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.archive.Block;
 import io.apogeemq.store.archive.ObjectIndex;
-import io.apogeemq.store.retention.DiskRoom;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -166,7 +165,7 @@ final class ObjectCopy {
         if (store.state() instanceof StoreState.NotWritable closed) {
             throw unfinished(closed.detail());
         }
-        if (store.retention().room() == DiskRoom.SHORT) {
+        if (store.retention().room().isShort()) {
             throw unfinished("the disk has no room for more");
         }
         if (core.topics().configs().find(topic).isEmpty()) {

@@ -72,11 +72,24 @@ final class Candidates {
 
     /** Whether a member other than this one could lead, and has room. */
     boolean canTakeOverFrom(long id) {
-        return live.stream().anyMatch(it -> it.id() != id && canTakeOver(it));
+        return live.stream().anyMatch(it -> it.id() != id && canTakeOver(it, neededAfter(id)));
     }
 
-    private boolean canTakeOver(LiveMember member) {
-        return isInSync(member, Condition.READY) && rooms.get(member.id()) == Room.AMPLE;
+    /** A member that is stuck can't delete its way out, so any member below its limit is better. */
+    private Room neededAfter(long id) {
+        return rooms.get(id) == Room.STUCK ? Room.TIGHT : Room.AMPLE;
+    }
+
+    private boolean canTakeOver(LiveMember member, Room needed) {
+        return isInSync(member, Condition.READY) && hasRoom(member.id(), needed);
+    }
+
+    private boolean hasRoom(long id, Room needed) {
+        return rooms.get(id) == Room.AMPLE || rooms.get(id) == needed;
+    }
+
+    private boolean isShort(long id) {
+        return rooms.get(id) == Room.SHORT || rooms.get(id) == Room.STUCK;
     }
 
     boolean hasPreferred() {
@@ -91,8 +104,10 @@ final class Candidates {
         if (isChosen || preferred.contains(group.master())) {
             return Optional.empty();
         }
+        // Where space limits the retention, all disks stay near their limit for good.
+        Room needed = rooms.containsValue(Room.AMPLE) ? Room.AMPLE : Room.TIGHT;
         return live.stream()
-                .filter(this::canTakeOver)
+                .filter(it -> canTakeOver(it, needed))
                 .map(LiveMember::id)
                 .filter(id -> preferred.contains(id) && !notFollowing.contains(id))
                 .findFirst();
@@ -104,7 +119,7 @@ final class Candidates {
 
     /** Whether this member would be replaced as master for lack of disk space. */
     boolean mustHandOver(long id) {
-        return rooms.get(id) == Room.SHORT && canTakeOverFrom(id);
+        return isShort(id) && canTakeOverFrom(id);
     }
 
     /** The live member with the latest and longest log, if that is more than this one has. */
@@ -178,8 +193,7 @@ final class Candidates {
         for (LiveMember member : live) {
             boolean hasHandedOver =
                     group.reason() == ElectionReason.MASTER_LEFT
-                            && (rooms.get(member.id()) == Room.SHORT
-                                    || hasYielded(member.id(), group.epoch() - 1));
+                            && (isShort(member.id()) || hasYielded(member.id(), group.epoch() - 1));
             if (member.condition() != Condition.LEAVING && !hasHandedOver) {
                 absent.remove(member.id());
             }
@@ -199,7 +213,9 @@ final class Candidates {
             return Condition.RECOVERING;
         }
         boolean yields =
-                mustHandOver(id) || mustHandOver(group.master()) && rooms.get(id) != Room.AMPLE;
+                mustHandOver(id)
+                        || mustHandOver(group.master())
+                                && !hasRoom(id, neededAfter(group.master()));
         return yields && member.condition() == Condition.READY
                 ? Condition.RECOVERING
                 : member.condition();

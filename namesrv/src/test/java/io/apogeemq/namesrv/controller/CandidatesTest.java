@@ -17,6 +17,7 @@ import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,30 @@ class CandidatesTest {
         assertEquals(Set.of(1L, 2L, 3L), group().inSync());
         assertEquals(Set.of(1L), candidates().absent());
         assertEquals(ElectionReason.MASTER_LEFT, group().reason());
+    }
+
+    @Test
+    void theLeadReturnsWhileAllDisksAreNearTheirLimit() {
+        var broker = new BrokerHeartbeatRequestHeader("c", "h:3", "a", 3, 1, 9, 0, 1500, 0);
+        heartbeats.onHeartbeat(
+                new ControllerHeartbeatRequestHeader(
+                        broker, Condition.READY, true, Room.TIGHT, Set.of(), true, false),
+                new FakeConnection());
+        report(1, 9, Condition.READY, Room.AMPLE);
+        assertEquals(Optional.empty(), candidates().returnsTo());
+
+        report(1, 9, Condition.READY, Room.TIGHT);
+        assertEquals(Optional.of(3L), candidates().returnsTo());
+    }
+
+    @Test
+    void aMasterThatIsStuckHandsOverToAnyMemberBelowItsLimit() {
+        report(1, 9, Condition.READY, Room.STUCK);
+        report(2, 9, Condition.READY, Room.SHORT);
+        assertEquals(1, elect());
+
+        report(3, 8, Condition.READY, Room.TIGHT);
+        assertEquals(3, elect());
     }
 
     @Test

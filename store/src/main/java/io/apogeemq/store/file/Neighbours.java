@@ -19,13 +19,19 @@ public final class Neighbours {
     /** A replica's file goes only after its master's, and that master may have room, or be down. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
+    /** Stores that take turns have caught up with a burst by then. */
+    private static final long STUCK_NANOS = Duration.ofSeconds(10).toNanos();
+
     private record Wait(long fileMillis, long sinceNanos) {}
 
     private final int stores;
     private final List<Neighbours> onSameDisk = new ArrayList<>(); // filled before any store opens
     private final Map<Neighbours, Wait> waits = new HashMap<>();
+    private long calmNanos; // when the disk was last seen without urgency
+    private boolean wasUrgent;
     private volatile long oldestMillis =
             Long.MIN_VALUE; // a store that is not open yet may have any
+    private volatile long logBytes;
     private volatile long freeingBytes;
 
     private Neighbours(int stores) {
@@ -74,8 +80,9 @@ public final class Neighbours {
         return !onSameDisk.isEmpty();
     }
 
-    /** Tells the others the store time at which this store's oldest file ends. */
-    public void publishOldest(long millis) {
+    /** Tells the others the store time at which this store's oldest file ends, and the size of its log. */
+    public void publishOldest(long millis, long ofLogBytes) {
+        logBytes = ofLogBytes;
         oldestMillis = millis;
     }
 
@@ -92,17 +99,30 @@ public final class Neighbours {
     /**
      * Whether another store has an older file, which should go before this store's.
      *
-     * @param isUrgent whether messages are about to be refused; then a file that stays is passed over
+     * @param isUrgent whether messages are about to be refused; then a smaller store whose file stays is
+     *     passed over. A larger one never is, or it would grow until this store has nothing left
      */
     public boolean goFirst(boolean isUrgent, long nowNanos) {
         boolean isAwaited = false;
         for (Neighbours other : onSameDisk) {
             long millis = other.oldestMillis;
             if (millis < oldestMillis) {
-                isAwaited |= !isUrgent || waitedNanos(other, millis, nowNanos) < PATIENCE_NANOS;
+                isAwaited |=
+                        !isUrgent
+                                || other.logBytes > logBytes
+                                || waitedNanos(other, millis, nowNanos) < PATIENCE_NANOS;
             }
         }
         return isAwaited;
+    }
+
+    /** Whether a shared disk has been that full for a while. Call at each check. */
+    public boolean isStuck(boolean isUrgent, long nowNanos) {
+        if (!isUrgent || !wasUrgent) {
+            calmNanos = nowNanos;
+        }
+        wasUrgent = isUrgent;
+        return shareTheDisk() && nowNanos - calmNanos >= STUCK_NANOS;
     }
 
     private long waitedNanos(Neighbours other, long fileMillis, long nowNanos) {

@@ -6,10 +6,16 @@ public enum DiskRoom {
     /** Near the limit, about to get space back, or not measured yet. */
     TIGHT,
     /** A master would delete unexpired files, or refuse messages. */
-    SHORT;
+    SHORT,
+    /** Short for a while, on a shared disk whose oldest file may be up to a master elsewhere. */
+    STUCK;
 
     /** Keeps members with nearly equal disks from handing over to each other again and again. */
     private static final double MARGIN = 0.05;
+
+    public boolean isShort() {
+        return this == SHORT || this == STUCK;
+    }
 
     /** @param isFreeing whether files are due whose deletion loses nothing */
     static DiskRoom of(

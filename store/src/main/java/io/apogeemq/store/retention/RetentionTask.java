@@ -409,7 +409,8 @@ public final class RetentionTask implements AutoCloseable {
                         isRequested);
         List<RetentionPlan.LogFile> oldest = oldestFiles(now, situation.notNeededBelow(), millis);
         neighbours.publishOldest(
-                oldest.isEmpty() ? Neighbours.NO_FILE : oldest.get(0).lastStoreTimestamp());
+                oldest.isEmpty() ? Neighbours.NO_FILE : oldest.get(0).lastStoreTimestamp(),
+                logEnd - commitLog.minOffset());
         long followed = masterLogStart;
         List<RetentionPlan.Removal> due =
                 followed == LEADS
@@ -424,19 +425,23 @@ public final class RetentionTask implements AutoCloseable {
                 due.stream()
                         .takeWhile(it -> it.why() != RetentionPlan.Why.DISK_NEARLY_FULL)
                         .toList();
+        boolean isUrgent = isAboutToRefuse(situation, now);
         List<RetentionPlan.Removal> free =
                 notHeld(
-                        keepsUnexpired.getAsBoolean() || othersGoFirst(situation, now)
+                        keepsUnexpired.getAsBoolean()
+                                        || neighbours.goFirst(isUrgent, clock.nanoTime())
                                 ? harmless
                                 : due,
                         situation.fullest() > now.cleanRatio(),
                         logDisk);
         room =
-                DiskRoom.of(
-                        situation.fullest(),
-                        guard.isRefusing(),
-                        !harmless.isEmpty() && !free.isEmpty(),
-                        now);
+                neighbours.isStuck(isUrgent, clock.nanoTime())
+                        ? DiskRoom.STUCK
+                        : DiskRoom.of(
+                                situation.fullest(),
+                                guard.isRefusing(),
+                                !harmless.isEmpty() && !free.isEmpty(),
+                                now);
         return free;
     }
 
@@ -448,10 +453,9 @@ public final class RetentionTask implements AutoCloseable {
         return own + neighbours.freeingBytes();
     }
 
-    private boolean othersGoFirst(RetentionPlan.Situation situation, RetentionConfig now) {
+    private boolean isAboutToRefuse(RetentionPlan.Situation situation, RetentionConfig now) {
         double halfway = (now.forceRatio() + now.refuseRatio()) / 2;
-        return neighbours.goFirst(
-                guard.isRefusing() || situation.fullest() > halfway, clock.nanoTime());
+        return guard.isRefusing() || situation.fullest() > Math.max(halfway, now.limitRatio());
     }
 
     /** The part of a plan that no waiting message holds; if that is none, tells the holders. */

@@ -54,7 +54,9 @@ public record ControllerHeartbeatRequestHeader(
         /** Near the limit, or not known. */
         TIGHT,
         /** As master it would delete unexpired files or refuse messages. */
-        SHORT
+        SHORT,
+        /** Short for a while, on a shared disk whose oldest file may be up to a master elsewhere. */
+        STUCK
     }
 
     public ControllerHeartbeatRequestHeader {
