@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigProblem;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.remoting.client.HostNames;
 import io.apogeemq.store.append.HostAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -56,12 +57,13 @@ public record BrokerIdentity(
      * @throws ConfigException if the configured name can't be resolved
      */
     public InetAddress inetAddress() {
+        HostNames.OF_PROCESS.keep(ip); // each new role asks
         return lookUp(ip, "start");
     }
 
     static InetAddress lookUp(String ip, String source) {
         try {
-            return InetAddress.getByName(ip);
+            return HostNames.OF_PROCESS.lookUp(ip);
         } catch (UnknownHostException e) {
             throw new ConfigException(
                     List.of(

@@ -6,6 +6,7 @@ import io.apogeemq.common.concurrent.LoopThread;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.HostNames;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -79,9 +80,8 @@ public final class ReplacementWatch implements AutoCloseable {
         return replaced;
     }
 
-    @SuppressWarnings(
-            "FutureReturnValueIgnored") // the next turn uses the answers, so a silent node delays
-                                        // nothing
+    /** The next turn uses the answers, so a silent node delays nothing. */
+    @SuppressWarnings("FutureReturnValueIgnored")
     private long turn() {
         long wait = dueNanos - System.nanoTime();
         if (wait > 0) {
@@ -102,6 +102,7 @@ public final class ReplacementWatch implements AutoCloseable {
     }
 
     private CompletableFuture<Void> ask(String peer) {
+        HostNames.OF_PROCESS.keep(peer);
         var request =
                 RemotingCommand.request(
                         RequestCode.GET_KVLIST_BY_NAMESPACE,

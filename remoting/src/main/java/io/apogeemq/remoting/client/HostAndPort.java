@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.client;
 
 import io.netty.util.NetUtil;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +46,7 @@ record HostAndPort(String host, int port) {
 
     private void lookUp(CompletableFuture<InetSocketAddress> resolved) {
         try {
-            resolved.complete(new InetSocketAddress(InetAddress.getByName(host), port));
+            resolved.complete(new InetSocketAddress(HostNames.OF_PROCESS.lookUp(host), port));
         } catch (UnknownHostException e) {
             resolved.completeExceptionally(new UnknownHostException("unknown host '" + host + "'"));
         }

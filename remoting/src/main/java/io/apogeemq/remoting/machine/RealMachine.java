@@ -8,6 +8,7 @@ import io.apogeemq.common.concurrent.LoopThread;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.ClientConfig;
+import io.apogeemq.remoting.client.HostNames;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
@@ -110,7 +111,8 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
         int colon = address.lastIndexOf(':');
         try {
             int port = Integer.parseInt(address.substring(colon + 1));
-            return new InetSocketAddress(address.substring(0, colon), port);
+            return new InetSocketAddress(
+                    HostNames.OF_PROCESS.lookUp(address.substring(0, colon)), port);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new IOException("'" + address + "' is not an address of the form host:port", e);
         }

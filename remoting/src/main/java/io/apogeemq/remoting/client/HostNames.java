@@ -1,0 +1,72 @@
+package io.apogeemq.remoting.client;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Looks up host names. A failover must not need DNS, so a name that is {@link #keep kept} gets its last known
+ * address at once, while DNS is asked for the next time. Java 17's own cache can't serve stale entries.
+ *
+ * <p>Threads: any. Each kept name has at most one thread that waits for DNS.
+ */
+public final class HostNames {
+    public static final HostNames OF_PROCESS =
+            new HostNames(InetAddress::getByName, HostNames::inBackground);
+
+    interface Dns {
+        InetAddress ask(String host) throws UnknownHostException;
+    }
+
+    private static final class Kept {
+        final AtomicBoolean isAsked = new AtomicBoolean();
+        volatile InetAddress address; // null: DNS has never known it
+    }
+
+    private final Dns dns;
+    private final Executor background;
+    private final Map<String, Kept> kept = new ConcurrentHashMap<>();
+
+    HostNames(Dns dns, Executor background) {
+        this.dns = dns;
+        this.background = background;
+    }
+
+    /** Only for the few names in a server's settings, since none is forgotten. */
+    public void keep(String host) {
+        kept.putIfAbsent(host, new Kept());
+    }
+
+    /** May block for seconds, unless the name is kept and was found before. */
+    public InetAddress lookUp(String host) throws UnknownHostException {
+        Kept name = kept.get(host);
+        if (name == null) {
+            return dns.ask(host);
+        }
+        if (name.address == null) {
+            name.address = dns.ask(host);
+        } else if (!host.equals(name.address.getHostAddress()) && !name.isAsked.getAndSet(true)) {
+            background.execute(() -> refresh(host, name));
+        }
+        return name.address;
+    }
+
+    private void refresh(String host, Kept name) {
+        try {
+            name.address = dns.ask(host);
+        } catch (UnknownHostException outage) {
+            // The last address stays.
+        } finally {
+            name.isAsked.set(false);
+        }
+    }
+
+    private static void inBackground(Runnable lookUp) {
+        Thread thread = new Thread(lookUp, "resolve");
+        thread.setDaemon(true);
+        thread.start();
+    }
+}
