@@ -8,9 +8,11 @@ import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * Notes beside a node's data whose it is, and refuses settings that would misuse or strand it. A node
@@ -18,8 +20,12 @@ import java.util.List;
  */
 public final class DataOwner {
     private static final String FILE = "owner";
+    private static final ConfigKey CLUSTER =
+            ConfigKey.string("clusterFingerprint")
+                    .means("Tells clusters with the same nodes apart.")
+                    .build();
     private static final ConfigSchema SCHEMA =
-            ConfigSchema.builder().add(NodeKeys.all()).add(ConfigSchema.STRICT).build();
+            ConfigSchema.builder().add(NodeKeys.all()).add(CLUSTER, ConfigSchema.STRICT).build();
 
     private final NodeSettings node;
     private final Path file;
@@ -34,6 +40,7 @@ public final class DataOwner {
         Path usual = node.folder().resolve(NodeFiles.DATA);
         if (Files.exists(file)) {
             ConfigValues noted = SCHEMA.resolver().file(ConfigFile.read(file)).resolve();
+            requireSameCluster(noted.text(CLUSTER));
             ClusterPlan before = NodeKeys.plan(noted);
             requireSamePositions(before, noted.text(NodeKeys.NODE_NAME));
             requireSameSets(before);
@@ -41,6 +48,27 @@ public final class DataOwner {
             throw wrong(
                     NodeKeys.STATE_DIR,
                     "the node's data is in '" + usual + "', so move that folder there first");
+        }
+    }
+
+    private void requireSameCluster(String noted) {
+        String own = fingerprint();
+        if (!noted.isEmpty() && !own.isEmpty() && !noted.equals(own)) {
+            throw new ConfigException(
+                    "'%s' has the data of a cluster with another %s; start it with that cluster's folder, or move it away. If you have changed the key on purpose, delete '%s'"
+                            .formatted(node.dataDir(), NodeFiles.PASSWORD_KEY, file));
+        }
+    }
+
+    /** Of the one file that all nodes share for good. Empty if the key is kept elsewhere. */
+    private String fingerprint() {
+        try {
+            String key = Files.readString(node.folder().resolve(NodeFiles.PASSWORD_KEY)).strip();
+            return UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8))
+                    .toString()
+                    .substring(0, 8);
+        } catch (IOException missing) {
+            return "";
         }
     }
 
@@ -101,6 +129,7 @@ public final class DataOwner {
                 ConfigFile.parse(
                                 FILE,
                                 "# Written by mqnode: the settings with which this data was last used.")
+                        .with(CLUSTER.name(), fingerprint())
                         .with(NodeKeys.NODE_NAME.name(), node.name())
                         .with(NodeKeys.NODES.name(), String.join(",", node.plan().nodes()))
                         .with(

@@ -75,6 +75,19 @@ class NodeSettingsTest {
         assertEquals(1, restarted.overridden().size());
     }
 
+    @Test
+    void refusesTheDataOfAnotherClusterWithTheSameNodes() throws IOException {
+        Path key = Files.writeString(folder.resolve(NodeFiles.PASSWORD_KEY), "first");
+        use(read(""));
+        Files.writeString(key, "first\r\n");
+        new DataOwner(read("")).check();
+
+        Files.writeString(key, "second");
+
+        var refused = assertThrows(ConfigException.class, () -> new DataOwner(read("")).check());
+        assertTrue(refused.getMessage().contains("another password.key"), refused.getMessage());
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
