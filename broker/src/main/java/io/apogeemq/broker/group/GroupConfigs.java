@@ -200,6 +200,13 @@ public final class GroupConfigs implements StateTable {
         return SubscriptionGroupConfig.named(group);
     }
 
+    /** Saves a group that was created on first use and has an offset, without waiting for the next batch. May block. */
+    public void saveIfNew(String group) {
+        if (unsaved.containsKey(group)) {
+            journal.tick();
+        }
+    }
+
     /** Charges for one more pause; throws {@code MqException} (busy) if the payer has no room. */
     public void chargePause(String group, Reply payer) {
         charges.pausing(group, forbidden.getOrDefault(group, Map.of()).size() + 1, payer);

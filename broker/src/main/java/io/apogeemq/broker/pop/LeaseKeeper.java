@@ -1,6 +1,7 @@
 package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.concurrent.Loop;
@@ -52,6 +53,7 @@ final class LeaseKeeper implements AutoCloseable {
     private final LeaseTable table;
     private final ChannelLeases channels;
     private final Redelivery redelivery;
+    private final GroupConfigs groups;
     private final Predicate<PopTopic> exists;
     private final LogThrottle failures;
     private final Queue<Recording> recordings = new ConcurrentLinkedQueue<>();
@@ -73,6 +75,7 @@ final class LeaseKeeper implements AutoCloseable {
             LeaseTable table,
             ChannelLeases channels,
             Redelivery redelivery,
+            GroupConfigs groups,
             Predicate<PopTopic> exists) {
         this.host = host;
         this.store = host.store();
@@ -82,6 +85,7 @@ final class LeaseKeeper implements AutoCloseable {
         this.table = table;
         this.channels = channels;
         this.redelivery = redelivery;
+        this.groups = groups;
         this.exists = exists;
         this.failures = new LogThrottle(Duration.ofMinutes(1), clock);
     }
@@ -174,6 +178,8 @@ final class LeaseKeeper implements AutoCloseable {
                             .distinct()
                             .toList();
             boolean hasChannels = asked.stream().anyMatch(it -> it.queues().get(0).isChannel());
+            // The next master ends the leases of a group that it does not know.
+            queues.forEach(it -> groups.saveIfNew(it.owner().group()));
             isRecorded = table.record(queues) && (!hasChannels || channels.record());
         } finally {
             for (Recording recording : asked) {

@@ -25,6 +25,9 @@ import java.util.SortedMap;
 final class Ledger {
     private static final int CHARGE_STEP_BYTES = 4096;
 
+    /** By how much the clocks of two masters may differ. */
+    private static final long MAX_SKEW_MILLIS = 30_000;
+
     private final PopQueue queue;
     private final CommittedOffsets offsets;
     private final Leases leases;
@@ -312,6 +315,23 @@ final class Ledger {
         follow();
         noteChange();
         return isIntact;
+    }
+
+    /** Another master has set the deadlines by its clock. Where the order depends on them, their time begins again. */
+    synchronized void allowForOtherClock(long now) {
+        for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
+            boolean mayBeInWork =
+                    leases.state(index) == State.OUT || leases.state(index) == State.PUT_OFF;
+            if (mayBeInWork && (isByKey() || leases.grant(index).isOrderly())) {
+                long elapsed = Math.max(0, now - leases.changedAt(index));
+                long extra = Math.min(elapsed, MAX_SKEW_MILLIS);
+                leases.change(
+                        index,
+                        leases.state(index),
+                        leases.changedAt(index) + extra,
+                        leases.deadline(index) + extra);
+            }
+        }
     }
 
     // ---- progress

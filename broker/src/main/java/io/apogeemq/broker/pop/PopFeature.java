@@ -15,6 +15,7 @@ import static io.apogeemq.remoting.code.RequestCode.POLLING_INFO;
 import static io.apogeemq.remoting.code.RequestCode.POP_MESSAGE;
 import static io.apogeemq.remoting.code.RequestCode.SET_MESSAGE_REQUEST_MODE;
 
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
@@ -216,10 +217,22 @@ public final class PopFeature {
                         table,
                         channels,
                         redelivery,
+                        groups,
                         it ->
                                 groups.findOrNull(it.group()) != null
                                         && topics.find(it.topic()).isPresent());
         table.restoreInto(popped);
+        if (host.live().values().bool(ReplicationKeys.ENABLE_CONTROLLER_MODE)) {
+            popped.all()
+                    .forEach(
+                            topic ->
+                                    topic.knownQueues()
+                                            .forEach(
+                                                    it ->
+                                                            it.ledger()
+                                                                    .allowForOtherClock(
+                                                                            clock.millis())));
+        }
         popped.all().forEach(it -> it.chargeRestored(host.machine().budget().own()));
         modes.all().all().stream() // their retry topics may have messages left
                 .filter(it -> it.mode() == RequestMode.Mode.PULL)

@@ -117,9 +117,7 @@ final class BrokerHost {
         process = new SimulatedProcess(time, network, ip);
         process.haltWhen(disk::isOff);
         process.setClockError(clockError);
-        if (isNode) {
-            process.useTimeService();
-        }
+
         process.run(
                 () -> {
                     try {

@@ -2,12 +2,14 @@ package io.apogeemq.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -56,6 +58,44 @@ class PreferredMasterTest {
                         assertEquals(sent, cluster.queue(preferred));
                     });
         }
+    }
+
+    @Test
+    void noSendFailsWhileTheLeadReturnsWithoutTheThirdMember() {
+        play(
+                (cluster, preferred) -> {
+                    BrokerHost deputy = failOver(cluster, preferred);
+                    cluster.brokers
+                            .get(1 - cluster.brokers.indexOf(deputy))
+                            .kill(ScriptedCluster.FOR_GOOD);
+                    cluster.pass(7);
+                    assertTrue(cluster.isElected(deputy));
+
+                    for (int sent = 0; sent < 100; sent++) {
+                        assertTrue(cluster.trySend(deputy).isPresent());
+                        cluster.time.sleep(50 * Timeline.MILLISECOND);
+                    }
+
+                    assertTrue(cluster.isElected(preferred));
+                    cluster.awaitMessages(preferred, 100);
+                });
+    }
+
+    @Test
+    void anOrderlyPopKeepsItsQueueUnderAMasterWhoseClockIsAhead() {
+        play(
+                (cluster, preferred) -> {
+                    cluster.brokers
+                            .subList(0, 2)
+                            .forEach(it -> it.setClockError(Duration.ofSeconds(20)));
+                    cluster.send(preferred, 1);
+                    assertTrue(cluster.popOrderly(preferred));
+
+                    BrokerHost deputy = failOver(cluster, preferred);
+
+                    assertFalse(cluster.popOrderly(deputy));
+                    cluster.await("the lease ends", () -> cluster.popOrderly(deputy));
+                });
     }
 
     @Test

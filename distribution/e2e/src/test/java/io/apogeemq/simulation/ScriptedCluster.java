@@ -12,6 +12,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import java.time.Duration;
@@ -178,6 +179,28 @@ final class ScriptedCluster {
     private RemotingCommand message(String name) {
         return Producers.request(
                 process.millis(), 0, MessageProperties.builder().put("UNIQ_KEY", name), name);
+    }
+
+    /** Whether an orderly pop gets messages, which are then its own for ten seconds. */
+    boolean popOrderly(BrokerHost broker) {
+        var header =
+                new PopMessageRequestHeader(
+                        "orderly",
+                        Producers.TOPIC,
+                        PopMessageRequestHeader.ANY_QUEUE,
+                        1,
+                        10_000,
+                        0,
+                        0,
+                        PopMessageRequestHeader.FROM_FIRST,
+                        "",
+                        "",
+                        true,
+                        "",
+                        false);
+        return call(broker.address(), RemotingCommand.request(RequestCode.POP_MESSAGE, header))
+                .filter(it -> it.bodyBytes().length > 0)
+                .isPresent();
     }
 
     /** The consumer pulls a few times, enough to follow a redirect and commit all. */

@@ -44,7 +44,7 @@ final class SimulatedProcess implements Machine, Clock {
     private BooleanSupplier isStruck = () -> false;
     private long frozenUntil;
     private long clockErrorMillis;
-    private boolean hasTimeService;
+
     private boolean isDead;
 
     SimulatedProcess(Timeline time, Network network, String host) {
@@ -79,11 +79,6 @@ final class SimulatedProcess implements Machine, Clock {
         frozenUntil = time.now() + nanos;
     }
 
-    /** Without one, two dates drift apart by more than a simulated pop's invisible time within 40 s. */
-    void useTimeService() {
-        hasTimeService = true;
-    }
-
     void setClockError(Duration error) {
         clockErrorMillis = error.toMillis();
     }
@@ -102,7 +97,7 @@ final class SimulatedProcess implements Machine, Clock {
 
     @Override
     public long millis() {
-        long elapsed = hasTimeService ? time.now() : nanoTime() - nanoOrigin;
+        long elapsed = nanoTime() - nanoOrigin;
         return START_MILLIS + clockErrorMillis + elapsed / Timeline.MILLISECOND;
     }
 
