@@ -322,8 +322,7 @@ public final class RoleKeeper implements AutoCloseable {
         controller.tellOthers(RequestCode.BROKER_HEARTBEAT, header);
         Optional<Decision> answered =
                 Decision.read(controller.call(RequestCode.BROKER_HEARTBEAT, header, NO_BODY));
-        if (hasResigned) { // asks for the election, instead of waiting for the controller's next
-            // look
+        if (hasResigned) { // asks for the election at once
             answered = answered.filter(it -> it.master().masterEpoch() != leadingEpoch);
         }
         Decision now = answered.isPresent() ? answered.get() : elect();

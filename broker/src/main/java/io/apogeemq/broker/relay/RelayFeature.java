@@ -93,7 +93,7 @@ public final class RelayFeature {
     private void route(RemotingCommand request, Reply reply, RequestProcessor handler)
             throws Exception {
         boolean needsRelay = !takesRequests() || relay.isBusyWith(reply.connection());
-        if (needsRelay && canBePassed(request)) {
+        if (needsRelay && canBePassed(request, reply)) {
             relay.pass(request, reply);
         } else if (leads()) {
             handler.process(request, reply);
@@ -102,9 +102,10 @@ public final class RelayFeature {
         }
     }
 
-    /** Gateways and other relays look for the master themselves. A held lease ends with its connection. */
-    private static boolean canBePassed(RemotingCommand request) {
-        return !request.fields().has(Forwarded.ADDRESS)
+    /** Servers, such as gateways and other relays, look for the master themselves. A held lease ends with its connection. */
+    private static boolean canBePassed(RemotingCommand request, Reply reply) {
+        return !reply.rights().isServer()
+                && !request.fields().has(Forwarded.ADDRESS)
                 && !request.fields().booleanOr("hold", false);
     }
 

@@ -109,6 +109,11 @@ public final class Rights {
                         from.getHostAddress(), user(), sender.secret().reveal(), guard.nowMillis());
     }
 
+    /** Whether the servers' secret has signed the request. */
+    public boolean isServer() {
+        return sender.proof() == Proof.SERVER;
+    }
+
     /** The name of the user or server; empty if there is none. */
     public String user() {
         return sender.name();

@@ -18,15 +18,25 @@ import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.UserType;
+import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.LogDamage;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.Received;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.Response;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.tls.ClientTls;
 import io.apogeemq.remoting.tls.TestAuthority;
+import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -113,6 +123,65 @@ class SecuredFailoverTest {
             admin.cluster().startStoreVerify(cluster.address("a"), 1L << 30);
             await("a repairs its log from b", damage::isRepaired);
         }
+    }
+
+    @Test
+    void aSlavePassesSendsOnWithTheRightsOfTheirUser() throws IOException {
+        try (SecuredCluster cluster = new SecuredCluster(directory);
+                var loops = new EventLoops("io", 1, EventLoops.Transport.NIO);
+                Caller client = Machine.of(loops).client();
+                AdminClient admin =
+                        AdminClient.connect(cluster.nameServers(), it -> it.credentials(ADMIN))) {
+            cluster.startNameServer(Settings.USERS);
+            cluster.startController("n0", List.of("n0"), Settings.USERS);
+            Settings elected =
+                    Settings.USERS
+                            .and(Settings.PATIENT)
+                            .with("enableControllerMode", "true")
+                            .with("controllerAddr", cluster.address("n0"));
+            cluster.startBroker("a", elected.with("preferredMaster", "true"));
+            awaitMaster(admin, cluster.address("a"));
+            prepare(admin, cluster.address("a"));
+            cluster.startBroker("b", elected);
+            await("b follows", () -> inSync(admin, cluster.address("n0")) == 2);
+            String slave = cluster.address("b");
+
+            await(
+                    "b passes a send on",
+                    () -> sendTo(slave, "Orders", client.signingWith(APP)) == ResponseCode.SUCCESS);
+
+            assertEquals(
+                    ResponseCode.NO_PERMISSION, sendTo(slave, "Other", client.signingWith(APP)));
+            assertEquals(ResponseCode.NO_PERMISSION, sendTo(slave, "Orders", client));
+            assertEquals(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    sendTo(slave, "Orders", client.signingWith(Settings.INNER)),
+                    "a server looks for the master itself");
+        }
+    }
+
+    private static int sendTo(String broker, String topic, Caller client) {
+        var header =
+                new SendMessageRequestHeader(
+                        "P",
+                        topic,
+                        "TBW102",
+                        1,
+                        0,
+                        0,
+                        1,
+                        0,
+                        0,
+                        false,
+                        SendMessageRequestHeader.NO_LIMIT,
+                        false,
+                        "group");
+        var request =
+                RemotingCommand.request(
+                        RequestCode.SEND_MESSAGE_V2,
+                        header.asV2(MessageProperties.builder().build().encode()),
+                        new byte[1]);
+        return Response.take(client.call(broker, request, Duration.ofSeconds(30)).join()).code();
     }
 
     private static int inSync(AdminClient admin, String controller) {
