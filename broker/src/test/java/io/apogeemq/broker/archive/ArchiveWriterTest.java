@@ -215,16 +215,7 @@ class ArchiveWriterTest {
         start();
         broker.create("T", 1, "");
         broker.send("T", 0, 4, 1000);
-        try (var log =
-                new RandomAccessFile(
-                        directory + "/store/data/store/commitlog/" + "0".repeat(20), "rw")) {
-            for (int damaged : new int[] {1, 3}) {
-                log.seek(
-                        broker.fixture.pull("T", 0, damaged).messages().get(0).physicalOffset()
-                                + 500);
-                log.write(1);
-            }
-        }
+        damage(1, 3);
 
         broker.create("T", 1, LONG);
         broker.awaitProblem("offset 1 of queue 0 is damaged");
@@ -232,6 +223,40 @@ class ArchiveWriterTest {
 
         assertEquals(List.of(0L, 2L), broker.offsets(broker.awaitArchived("T").folder(), 0));
         until(() -> broker.fixture.status().get("apogee.archiveSkippedMessages").equals("2"));
+    }
+
+    @Test
+    void readersPassWhatWasLeftOutBehindTheLastObject() throws IOException {
+        start("fileReservedTime=1");
+        broker.create("T", 1, LONG);
+        broker.send("T", 0, 1, 1000);
+        broker.awaitArchived("T");
+        broker.set("archiveMaxDelay=1h");
+        broker.send("T", 0, 1, 1000);
+        damage(1);
+        broker.set("archiveMaxDelay=0");
+        broker.awaitProblem("offset 1 of queue 0 is damaged");
+        broker.deleteLog();
+
+        var answer = broker.fixture.pull("T", 0, 1);
+
+        assertEquals("2", answer.fields().get("nextBeginOffset"), answer.remark());
+        broker.send("T", 0, 1, 1000);
+        broker.deleteLog();
+        assertEquals(1, broker.read("T", 2).size());
+    }
+
+    private void damage(int... offsets) throws IOException {
+        try (var log =
+                new RandomAccessFile(
+                        directory + "/store/data/store/commitlog/" + "0".repeat(20), "rw")) {
+            for (int damaged : offsets) {
+                log.seek(
+                        broker.fixture.pull("T", 0, damaged).messages().get(0).physicalOffset()
+                                + 500);
+                log.write(1);
+            }
+        }
     }
 
     @Test

@@ -150,6 +150,9 @@ final class RunLoader {
         long number = objectOf(chain, isBehind, near);
         if (number == chain.end()) {
             indexes.requireBefore(chain, number, isBehind);
+            if (queueOffset < chain.nextOffset(queueId)) { // the writer has reported them as lost
+                return Run.gap(queue, number, queueOffset, chain.nextOffset(queueId));
+            }
             throw new IOException(
                     "no object in '%s' has offset %d of queue %d"
                             .formatted(chain.folder(), queueOffset, queueId));
