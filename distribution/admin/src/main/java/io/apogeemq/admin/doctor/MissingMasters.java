@@ -8,12 +8,13 @@ import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.remoting.protocol.inspect.WaitingBroker;
 import java.util.List;
 
-/** A cluster without brokers, and broker names of which only slaves are left. */
+/** A cluster without brokers, brokers without a role, and broker names of which only slaves are left. */
 final class MissingMasters implements Check {
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
         var waiting = cluster.topology().waiting();
         waiting.values().forEach(it -> findings.add(waiting(it)));
+        cluster.topology().leftOut().forEach(it -> findings.add(leftOut(it)));
         if (cluster.brokers().isEmpty()
                 && waiting.isEmpty()
                 && !cluster.registry().reachable().isEmpty()) {
@@ -38,6 +39,15 @@ final class MissingMasters implements Check {
             }
             findings.add(finding);
         }
+    }
+
+    private static Finding.Builder leftOut(WaitingBroker broker) {
+        return Finding.of(
+                        Kind.SLAVE_OUT_OF_SYNC,
+                        Severity.WARNING,
+                        About.broker(broker.brokerName(), broker.address()))
+                .variant("waiting")
+                .text("problem", broker.problem());
     }
 
     private static Finding.Builder waiting(List<WaitingBroker> members) {

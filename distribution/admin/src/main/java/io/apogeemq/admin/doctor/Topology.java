@@ -64,6 +64,17 @@ public record Topology(
         return waiting;
     }
 
+    /** The brokers that wait for a role while other members of their replica set serve. */
+    List<WaitingBroker> leftOut() {
+        Map<String, WaitingBroker> byAddress = new TreeMap<>();
+        told().flatMap(it -> it.waiting().stream()).forEach(it -> byAddress.put(it.address(), it));
+        registry.brokers().forEach(it -> byAddress.remove(it.address()));
+        Set<String> unserved = waiting().keySet();
+        return byAddress.values().stream()
+                .filter(it -> !unserved.contains(it.brokerName()))
+                .toList();
+    }
+
     private Stream<GoneBrokers> told() {
         return gone.stream().flatMap(it -> it.answer().stream());
     }
