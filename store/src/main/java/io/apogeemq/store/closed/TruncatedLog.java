@@ -1,13 +1,11 @@
 package io.apogeemq.store.closed;
 
-import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.commitlog.LogFile;
 import io.apogeemq.store.commitlog.LogWalk;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
-import io.apogeemq.store.replica.ConfirmedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -81,12 +79,10 @@ final class TruncatedLog {
         return files.usableBytes(layout.rootDir()) / FREE_SPACE_DIVISOR;
     }
 
-    /** Reads no further than is needed to see that they don't fit. Unconfirmed entries of the journal alone are not
-     * worth a copy: each master that hands over leaves some. */
+    /** Reads no further than is needed to see that they don't fit. */
     private Optional<Tail> find(List<LogFile> segments, long logEnd, long room) throws IOException {
         RecordScanner scanner = new RecordScanner();
         Tail tail = null;
-        boolean isWorthKeeping = logEnd < ConfirmedFile.read(files, layout.confirmedFile());
         try (LogWalk walk =
                 new LogWalk(
                         files,
@@ -97,7 +93,6 @@ final class TruncatedLog {
                         bytes -> {})) {
             for (LogWalk.Step step = walk.next(); step != LogWalk.Step.END; step = walk.next()) {
                 if (step == LogWalk.Step.RECORD) {
-                    isWorthKeeping |= !scanner.hasTopic(TopicName.BROKER_STATE);
                     tail =
                             tail == null
                                     ? new Tail(
@@ -105,13 +100,13 @@ final class TruncatedLog {
                                             walk.position(),
                                             scanner.storeTimestamp())
                                     : new Tail(tail.from(), walk.position(), tail.storeTimestamp());
-                    if (tail.to() - tail.from() > room && isWorthKeeping) {
+                    if (tail.to() - tail.from() > room) {
                         break;
                     }
                 }
             }
         }
-        return isWorthKeeping ? Optional.ofNullable(tail) : Optional.empty();
+        return Optional.ofNullable(tail);
     }
 
     /** Never shortens a piece: an interrupted truncation may have removed some of its records. */

@@ -63,6 +63,7 @@ class NodesUnderTrafficIT {
             play(words[0], nodes.names().get(Integer.parseInt(words[1]) - 1));
         }
 
+        awaitGreenDoctorAtNight();
         apache.say(Nightly.IS_ON ? "drain" : "audit");
         sdkTraffic.stop();
 
@@ -82,9 +83,7 @@ class NodesUnderTrafficIT {
         nodes = new ThreeNodes(FOLDER, desk, hosts);
         nodes.names().forEach(nodes::start);
         awaitWhole();
-        if (Nightly.IS_ON) {
-            Deadline.await(() -> nodes.exitCodeOf("doctor") == 0, () -> nodes.mqadmin("doctor"));
-        }
+        awaitGreenDoctorAtNight();
         Files.writeString(
                 FOLDER.resolve("topics.yaml"),
                 """
@@ -175,6 +174,12 @@ class NodesUnderTrafficIT {
         awaitWhole();
         assertEachLeadsOneSet();
         report("return-after-" + step + "-" + node);
+    }
+
+    private void awaitGreenDoctorAtNight() {
+        if (Nightly.IS_ON) {
+            Deadline.await(() -> nodes.exitCodeOf("doctor") == 0, () -> nodes.mqadmin("doctor"));
+        }
     }
 
     private void awaitWhole() {
