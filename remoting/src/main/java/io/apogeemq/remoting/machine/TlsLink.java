@@ -47,9 +47,9 @@ final class TlsLink implements Link {
     private final Object writeLock = new Object();
     private ByteBuffer record = ByteBuffer.allocate(RECORD_BYTES);
     private ByteBuffer encrypted = ByteBuffer.allocate(BUFFER_BYTES);
-    private int
-            encryptedAhead; // bytes that the next write begins with, and that an offer has
-                            // encrypted
+    private int encryptedAhead; // bytes that the next write begins with, and that an offer has
+
+    // encrypted
 
     /**
      * Takes over the link and the engine.
