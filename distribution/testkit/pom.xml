@@ -48,10 +48,21 @@
                 </exclusion>
             </exclusions>
         </dependency>
-        <!-- These two apply YAML files. -->
+        <!-- Parts of these three apply YAML files. -->
         <dependency>
             <groupId>io.apogeemq</groupId>
             <artifactId>apogeemq-admin</artifactId>
+            <optional>true</optional>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-server</artifactId>
             <optional>true</optional>
             <exclusions>
                 <exclusion>
@@ -178,6 +189,34 @@
                                     <exclude>io.netty:netty-transport-native-io_uring</exclude>
                                 </excludes>
                             </artifactSet>
+                            <filters combine.children="append">
+                                <filter>
+                                    <artifact>io.apogeemq:apogeemq-admin</artifact>
+                                    <includes>
+                                        <include>io/apogeemq/admin/*</include>
+                                        <include>io/apogeemq/admin/doctor/*</include>
+                                        <include>io/apogeemq/admin/fanout/*</include>
+                                        <include>io/apogeemq/admin/finding/*</include>
+                                        <include>io/apogeemq/admin/metadata/*</include>
+                                        <include>io/apogeemq/admin/operation/*</include>
+                                    </includes>
+                                </filter>
+                                <filter>
+                                    <artifact>io.apogeemq:apogeemq-client</artifact>
+                                    <includes>
+                                        <include>io/apogeemq/client/admin/*</include>
+                                        <include>io/apogeemq/client/compress/*</include>
+                                        <include>io/apogeemq/client/connection/*</include>
+                                        <include>io/apogeemq/client/error/*</include>
+                                    </includes>
+                                </filter>
+                                <filter>
+                                    <artifact>io.apogeemq:apogeemq-server</artifact>
+                                    <includes>
+                                        <include>io/apogeemq/logging/ControlCharacters.class</include>
+                                    </includes>
+                                </filter>
+                            </filters>
                             <!-- Our own packages too: the application may have any version of our client. -->
                             <relocations>
                                 <relocation>
@@ -203,6 +242,10 @@
                                 <relocation>
                                     <pattern>io.apogeemq.admin</pattern>
                                     <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.admin</shadedPattern>
+                                </relocation>
+                                <relocation>
+                                    <pattern>io.apogeemq.logging</pattern>
+                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.logging</shadedPattern>
                                 </relocation>
                                 <relocation>
                                     <pattern>io.apogeemq.client</pattern>

@@ -7,6 +7,7 @@ import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.tls.ClientTls;
 import io.apogeemq.remoting.transport.EventLoops;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 
@@ -18,7 +19,10 @@ final class ShadedApplication {
 
     public static void main(String[] args) throws InterruptedException {
         byte[] body = new byte[10_000];
-        try (EmbeddedBroker broker = EmbeddedBroker.builder().topics("orders").start();
+        try (EmbeddedBroker broker =
+                        EmbeddedBroker.builder()
+                                .apply(Path.of("src/test/resources/shop.yaml"))
+                                .start();
                 EventLoops loops = new EventLoops("io", 1, EventLoops.Transport.AUTO);
                 ClientConnections connections =
                         ClientConnections.builder()

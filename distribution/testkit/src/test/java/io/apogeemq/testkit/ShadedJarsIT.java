@@ -1,5 +1,6 @@
 package io.apogeemq.testkit;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -11,10 +12,15 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
@@ -38,6 +44,28 @@ class ShadedJarsIT {
                         CLIENT,
                         "io/apogeemq/(client|common|remoting|shaded)/.*"
                                 + "|META-INF/native/libio_apogeemq_shaded_netty_.*"));
+    }
+
+    /** The kit has only parts of some modules. */
+    @Test
+    void theKitHasEachClassOfOursThatItCanReach() throws IOException {
+        Pattern ours =
+                Pattern.compile(
+                        "io/apogeemq/(?!testkit/shaded/(?!io/apogeemq))[a-z0-9/]+/[A-Z][\\w$]*");
+        Set<String> reached = new HashSet<>(Set.of("io/apogeemq/testkit/EmbeddedBroker"));
+        Deque<String> open = new ArrayDeque<>(reached);
+        try (ZipFile zip = new ZipFile(KIT)) {
+            while (!open.isEmpty()) {
+                String name = open.pop();
+                ZipEntry entry = zip.getEntry(name + ".class");
+                assertNotNull(entry, name);
+                ours.matcher(new String(zip.getInputStream(entry).readAllBytes(), ISO_8859_1))
+                        .results()
+                        .map(MatchResult::group)
+                        .filter(reached::add)
+                        .forEach(open::add);
+            }
+        }
     }
 
     @Test
