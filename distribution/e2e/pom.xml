@@ -238,43 +238,43 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
+                <configuration>
+                    <argLine>${test.jvm.args}</argLine>
+                    <forkCount>${it.forks}</forkCount>
+                    <runOrder>${test.order}</runOrder>
+                    <trimStackTrace>false</trimStackTrace>
+                    <redirectTestOutputToFile>true</redirectTestOutputToFile>
+                    <environmentVariables>
+                        <!-- For our scripts. -->
+                        <JAVA_OPT>${test.compilers}</JAVA_OPT>
+                    </environmentVariables>
+                    <systemPropertyVariables>
+                        <nightly>${nightly}</nightly>
+                        <manyQueues>${manyQueues}</manyQueues>
+                        <failover.rounds>${failover.rounds}</failover.rounds>
+                        <dedup.kills>${dedup.kills}</dedup.kills>
+                        <copy.kills>${copy.kills}</copy.kills>
+                        <differential.seeds>${differential.seeds}</differential.seeds>
+                        <soak.minutes>${soak.minutes}</soak.minutes>
+                        <soak.rate>${soak.rate}</soak.rate>
+                        <soak.seed>${soak.seed}</soak.seed>
+                        <test.postgres>${test.postgres}</test.postgres>
+                        <apogeemq.archive>${project.basedir}/../target/apogeemq-${project.version}.tar.gz</apogeemq.archive>
+                        <peer.rocketmq5.dir>${project.basedir}/peers/rocketmq5/target</peer.rocketmq5.dir>
+                        <peer.rocketmq4.dir>${project.basedir}/peers/rocketmq4/target</peer.rocketmq4.dir>
+                        <peer.servers48.dir>${project.basedir}/peers/servers48/target</peer.servers48.dir>
+                        <peer.servers49.dir>${project.basedir}/peers/servers49/target</peer.servers49.dir>
+                        <peer.proxy.dir>${project.basedir}/peers/proxy/target</peer.proxy.dir>
+                        <peer.sdk.dir>${project.basedir}/peers/sdk/target</peer.sdk.dir>
+                        <peer.sdk-old.dir>${project.basedir}/peers/sdk-old/target</peer.sdk-old.dir>
+                    </systemPropertyVariables>
+                </configuration>
                 <executions>
                     <execution>
                         <goals>
                             <goal>integration-test</goal>
                             <goal>verify</goal>
                         </goals>
-                        <configuration>
-                            <argLine>${test.jvm.args}</argLine>
-                            <forkCount>${it.forks}</forkCount>
-                            <runOrder>${test.order}</runOrder>
-                            <trimStackTrace>false</trimStackTrace>
-                            <redirectTestOutputToFile>true</redirectTestOutputToFile>
-                            <environmentVariables>
-                                <!-- For our scripts. -->
-                                <JAVA_OPT>${test.compilers}</JAVA_OPT>
-                            </environmentVariables>
-                            <systemPropertyVariables>
-                                <nightly>${nightly}</nightly>
-                                <manyQueues>${manyQueues}</manyQueues>
-                                <failover.rounds>${failover.rounds}</failover.rounds>
-                                <dedup.kills>${dedup.kills}</dedup.kills>
-                                <copy.kills>${copy.kills}</copy.kills>
-                                <differential.seeds>${differential.seeds}</differential.seeds>
-                                <soak.minutes>${soak.minutes}</soak.minutes>
-                                <soak.rate>${soak.rate}</soak.rate>
-                                <soak.seed>${soak.seed}</soak.seed>
-                                <test.postgres>${test.postgres}</test.postgres>
-                                <apogeemq.archive>${project.basedir}/../target/apogeemq-${project.version}.tar.gz</apogeemq.archive>
-                                <peer.rocketmq5.dir>${project.basedir}/peers/rocketmq5/target</peer.rocketmq5.dir>
-                                <peer.rocketmq4.dir>${project.basedir}/peers/rocketmq4/target</peer.rocketmq4.dir>
-                                <peer.servers48.dir>${project.basedir}/peers/servers48/target</peer.servers48.dir>
-                                <peer.servers49.dir>${project.basedir}/peers/servers49/target</peer.servers49.dir>
-                                <peer.proxy.dir>${project.basedir}/peers/proxy/target</peer.proxy.dir>
-                                <peer.sdk.dir>${project.basedir}/peers/sdk/target</peer.sdk.dir>
-                                <peer.sdk-old.dir>${project.basedir}/peers/sdk-old/target</peer.sdk-old.dir>
-                            </systemPropertyVariables>
-                        </configuration>
                     </execution>
                 </executions>
             </plugin>
@@ -282,6 +282,45 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- Its clients and servers keep their default timeouts, so it runs after the other tests, unless tests are named. -->
+            <id>nodes-alone</id>
+            <activation>
+                <property>
+                    <name>!it.test</name>
+                </property>
+            </activation>
+            <build>
+                <plugins>
+                    <plugin>
+                        <artifactId>maven-failsafe-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <configuration>
+                                    <excludes>
+                                        <exclude>NodesUnderTrafficIT</exclude>
+                                        <exclude>**/*$*</exclude>
+                                    </excludes>
+                                </configuration>
+                            </execution>
+                            <execution>
+                                <id>alone</id>
+                                <goals>
+                                    <goal>integration-test</goal>
+                                    <goal>verify</goal>
+                                </goals>
+                                <configuration>
+                                    <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-alone.xml</summaryFile>
+                                    <includes>
+                                        <include>NodesUnderTrafficIT</include>
+                                    </includes>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
         <profile>
             <!-- What is too long for every build, at its full size. -->
             <id>nightly</id>
