@@ -94,8 +94,8 @@ public final class LogTruncation {
     private final ConsumerOffsets offsets;
     private final ConsumerGroups consumers;
     private final Clock clock;
-    private final long startNanos;
-    private final Duration watchTime;
+    private volatile long startNanos;
+    private volatile Duration watchTime;
     private final LogThrottle redirects;
 
     /** The readers that may continue, with their offsets. */
@@ -112,7 +112,8 @@ public final class LogTruncation {
 
     private final Map<String, SortedMap<Integer, Long>> ends; // by topic and queue id; else 0
     private volatile boolean isWatching;
-    private boolean followsCut; // set before the ports open
+    private volatile boolean followsCut;
+    private volatile boolean knowsEnds = true;
 
     LogTruncation(
             Duration watchTime,
@@ -204,6 +205,19 @@ public final class LogTruncation {
                         clock);
         watch.followsCut = true;
         return watch;
+    }
+
+    /** For a slave that learns of a {@link RecentCut}. It may not have the log up to there, so it judges by commits alone. */
+    public void distrustGroups() {
+        readers.clear();
+        lightReaders.clear();
+        startNanos = clock.nanoTime();
+        followsCut = true;
+        if (!isWatching) {
+            knowsEnds = false;
+            watchTime = RecentCut.KEPT_TIME;
+            isWatching = true;
+        }
     }
 
     /** A stopped broker keeps its mark for any time. That must not send clients without commits back by days. */
@@ -432,6 +446,9 @@ public final class LogTruncation {
     }
 
     private long end(String topic, int queueId) {
+        if (!knowsEnds) {
+            return MAX_LOST;
+        }
         return LightQueueName.isLight(topic) && queueId == 0
                 ? Math.max(end(ends, topic, 0), lightEnds.endAt(topic, end(ends, LOG_END, 0)))
                 : end(ends, topic, queueId);

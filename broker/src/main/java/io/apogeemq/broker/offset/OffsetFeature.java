@@ -292,8 +292,11 @@ public final class OffsetFeature {
         if (host.isMaster() && earlierCut.isPresent()) {
             return opened.afterEarlierCut(store, earlierCut.getAsLong());
         }
-        return takeover.distrustsCrashes() && store.hadCrashed()
-                ? opened.afterCrash(store)
-                : opened;
+        LogTruncation watch =
+                takeover.distrustsCrashes() && store.hadCrashed()
+                        ? opened.afterCrash(store)
+                        : opened;
+        earlierCut.ifPresent(it -> watch.distrustGroups());
+        return watch;
     }
 }

@@ -47,6 +47,7 @@ public final class Follower implements AutoCloseable {
     private final Optional<LogEpochs> epochs;
     private final Lookup master;
     private final StoreChanges changes;
+    private final Runnable onReusedOffsets;
     private final Site site;
     private final Optional<CommandHeader> standbySite;
     private final SharedLogMarker shared;
@@ -91,7 +92,9 @@ public final class Follower implements AutoCloseable {
             Optional<LogEpochs> epochs,
             Lookup master,
             Site site,
-            StoreChanges changes) {
+            StoreChanges changes,
+            Runnable onReusedOffsets) {
+        this.onReusedOffsets = onReusedOffsets;
         this.site = site;
         this.standbySite =
                 Optional.of(Standbys.introduction(host, site)).filter(it -> site.isStandby());
@@ -226,6 +229,9 @@ public final class Follower implements AutoCloseable {
             store.retention().followMaster(follow.logStart()); // a full disk takes nothing before
             shared.set();
             masterEndAtStart = follow.logEnd();
+            if (link.reusesOffsets()) {
+                onReusedOffsets.run();
+            }
             stream = link.connect(follow);
             connectedNanos = clock.nanoTime();
             state = new State("following", Optional.of(from));

@@ -57,7 +57,14 @@ public final class FollowerFeature {
                     site.isStandby()
                             ? otherSite
                             : election.map(Election::master).orElse(members::master)::get;
-            var follower = new Follower(host, epochs, master, site, changes);
+            var follower =
+                    new Follower(
+                            host,
+                            epochs,
+                            master,
+                            site,
+                            changes,
+                            core.offsets().truncation()::distrustGroups);
             var copies =
                     new TableCopies(
                             core, follower, delays.copiedProgress(), !site.isStandby(), changes);

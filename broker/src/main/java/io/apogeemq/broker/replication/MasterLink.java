@@ -165,6 +165,11 @@ final class MasterLink implements AutoCloseable {
         return hasLost;
     }
 
+    /** Whether the master's log has a {@link RecentCut}. */
+    boolean reusesOffsets() {
+        return cutAt >= 0;
+    }
+
     /** Whether the master is a standby that has given up confirmed messages, as an operator said. */
     boolean asksToDiscard() {
         return asksToDiscard;

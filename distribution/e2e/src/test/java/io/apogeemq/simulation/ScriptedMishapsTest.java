@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.simulation.Deployment.Plan;
 import io.apogeemq.simulation.Deployment.Topic;
 import io.apogeemq.store.crash.SimulatedDisk;
@@ -326,32 +327,45 @@ class ScriptedMishapsTest {
                     if (keepsOwnOffsets) {
                         it.traffic.keepOwnOffsets();
                     }
-                    it.traffic.stop();
-                    BrokerHost master = it.deployment.master();
-                    int end = Mishaps.usedBytes(master.log().get(0L));
-                    sendPlain(it, 3);
-                    it.time.sleep(50 * Timeline.MILLISECOND);
-                    it.traffic.consume(Topic.PLAIN); // asks for its offset
-                    it.traffic.consume(Topic.PLAIN);
-                    it.deployment
-                            .brokers()
-                            .forEach(
-                                    each ->
-                                            it.mishaps.damage(
-                                                    each,
-                                                    DamagedLogs.Kind.SHORTENED_FILE,
-                                                    0,
-                                                    end,
-                                                    0));
-                    it.remedies.heal();
-                    sendPlain(it, 5);
-                    it.pass(1);
+                    reuseOffsetsBehindTheConsumer(it);
                     if (failsOver) {
                         it.deployment.active().promoteSlave();
                     } else {
-                        master.kill(0);
+                        it.deployment.master().kill(0);
                     }
                 });
+    }
+
+    @Test
+    void aSlaveTellsAConsumerOfReusedOffsetsToo() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    reuseOffsetsBehindTheConsumer(it);
+                    BrokerHost slave = it.deployment.active().slaves().get(0);
+                    var answer = it.traffic.consumeAt(slave, Topic.PLAIN).orElseThrow();
+                    assertEquals(ResponseCode.PULL_OFFSET_MOVED, answer.code());
+                    it.deployment.active().promoteSlave();
+                });
+    }
+
+    private static void reuseOffsetsBehindTheConsumer(MishapScenario it) {
+        it.traffic.stop();
+        BrokerHost master = it.deployment.master();
+        int end = Mishaps.usedBytes(master.log().get(0L));
+        sendPlain(it, 3);
+        it.time.sleep(50 * Timeline.MILLISECOND);
+        it.traffic.consume(Topic.PLAIN); // asks for its offset
+        it.traffic.consume(Topic.PLAIN);
+        it.deployment
+                .brokers()
+                .forEach(
+                        each ->
+                                it.mishaps.damage(
+                                        each, DamagedLogs.Kind.SHORTENED_FILE, 0, end, 0));
+        it.remedies.heal();
+        sendPlain(it, 5);
+        it.pass(1);
     }
 
     @Test

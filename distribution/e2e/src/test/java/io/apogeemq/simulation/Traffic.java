@@ -125,6 +125,10 @@ final class Traffic {
 
     /** Makes the consumer's next request, and returns the answer if that was a pull. */
     Optional<RemotingCommand> consume(Topic topic) {
+        return consumeAt(deployment.master(), topic);
+    }
+
+    Optional<RemotingCommand> consumeAt(BrokerHost broker, Topic topic) {
         Map<Topic, Long> own = offsets; // a restart makes the answer void
         if (!own.containsKey(topic)) {
             committed(topic).ifPresent(it -> own.put(topic, it));
@@ -132,7 +136,9 @@ final class Traffic {
         }
         long offset = own.get(topic);
         Optional<RemotingCommand> answer =
-                call(Reader.request(Reader.GROUP, topic.name(), offset, pullFlags));
+                client.call(
+                        broker.address(),
+                        Reader.request(Reader.GROUP, topic.name(), offset, pullFlags));
         answer.ifPresent(
                 it -> {
                     own.put(
