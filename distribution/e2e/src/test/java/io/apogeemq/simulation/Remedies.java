@@ -109,7 +109,9 @@ final class Remedies {
                             .map(it -> HaStatus.fromJson(it).state())
                             .orElse("silent");
             if (state.contains("has copied nothing")) {
-                return trouble(slave + " waits for its standby", () -> rejoin(site));
+                return site.equals(deployment.active()) // the clients are at a fenced site
+                        ? troubleWith(deployment.standby().orElseThrow())
+                        : trouble(slave + " waits for its standby", () -> rejoin(site));
             }
             if (!state.equals("following")) {
                 boolean refuses =
