@@ -30,7 +30,7 @@ if [ -z "${APOGEE_HOME:-}" ]; then
         done
     fi
 fi
-[ -d "$APOGEE_HOME/lib" ] || fail "no lib/ in '$APOGEE_HOME': build it first with 'mvn package', or set APOGEE_HOME to an unpacked archive"
+[ -d "$APOGEE_HOME/lib" ] || fail "no lib/ in '$APOGEE_HOME': build it first with 'mvn package', or set APOGEE_HOME to an unpacked distribution"
 APOGEE_HOME=$(cd "$APOGEE_HOME" && pwd -P) # canonical path, by which mqshutdown finds servers
 
 # Every program answers --version here, which needs no Java. The version is in the names of our jars.

@@ -1,4 +1,4 @@
-# Build it in the unpacked archive:
+# Build it in the unpacked distribution:
 #   docker build -t apogeemq -f deploy/docker/Dockerfile .
 ARG BASE=eclipse-temurin:17-jre
 FROM ${BASE}
