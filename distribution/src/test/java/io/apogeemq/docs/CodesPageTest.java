@@ -22,7 +22,7 @@ class CodesPageTest {
     @Test
     void givesEachCodeItsName() throws IOException {
         String page = Files.readString(Path.of("../docs/formats/codes.md"));
-        int requests = page.indexOf("## Messages and consumers");
+        int requests = page.indexOf("## Requests to clients");
 
         assertNames(ResponseCode.names(), page.substring(0, requests));
         assertNames(RequestCode.names(), page.substring(requests));
