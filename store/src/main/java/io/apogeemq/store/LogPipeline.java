@@ -149,6 +149,16 @@ final class LogPipeline {
         onWritten.run();
     }
 
+    /** The same for a master's bytes, which need not wake the dispatch each time. Hot. */
+    void received() {
+        if (waitsForDisk) {
+            written();
+        } else {
+            confirmAndShowSoon();
+            onWritten.run();
+        }
+    }
+
     /** For a master, whose consumers wait: the thread that has read a slave's report serves them too. */
     void confirmAndShow() {
         visibility.update();

@@ -284,7 +284,7 @@ final class StoreParts {
                         new ConfirmedFile(files, layout.confirmedFile(), opened.end()),
                         reader::isInItsQueue,
                         config.maxMessageBytes() + StoreConfig.MAX_RECORD_OVERHEAD_BYTES,
-                        pipeline::written);
+                        pipeline::received);
         this.repairs =
                 new LogRepairs(
                         repairer,
