@@ -135,7 +135,9 @@ public final class TableCopies implements AutoCloseable {
             copy(link);
         }
         try {
-            journal.replay();
+            if (journal.isBehind()) {
+                journal.replay();
+            }
         } catch (UncheckedIOException e) { // the next turn continues there
             store.failingTasks().failed(TASK, e);
         }
