@@ -95,7 +95,7 @@ final class LeaseKeeper implements AutoCloseable {
         synchronized (this) {
             isOpen = true;
         }
-        popped.onWork(this::wake);
+        popped.onWork(this::wakeForExpiry);
         if (!popped.all().isEmpty()) {
             wake();
         }
@@ -124,6 +124,16 @@ final class LeaseKeeper implements AutoCloseable {
         }
     }
 
+    /** Under light traffic nearly every pop finds its queue at rest, so many share one wake-up. */
+    private void wakeForExpiry() {
+        Loop running = thread;
+        if (running != null) {
+            running.wakeWithin(EXPIRY_NANOS);
+        } else {
+            begin();
+        }
+    }
+
     private synchronized void begin() {
         if (thread == null && isOpen) {
             expiryDueNanos = clock.nanoTime();
@@ -139,8 +149,9 @@ final class LeaseKeeper implements AutoCloseable {
             long now = clock.nanoTime();
             if (now - expiryDueNanos >= 0) {
                 expiryDueNanos = now + EXPIRY_NANOS;
-                expire();
-                shelve();
+                List<PopQueue> watched = popped.watched();
+                expire(watched);
+                shelve(watched);
             }
             if (now - recordDueNanos >= 0) {
                 recordDueNanos = now + RECORD_NANOS;
@@ -188,7 +199,7 @@ final class LeaseKeeper implements AutoCloseable {
         }
     }
 
-    private void expire() {
+    private void expire(List<PopQueue> queues) {
         if (store.hasUnconfirmedTail()) {
             return;
         }
@@ -197,7 +208,7 @@ final class LeaseKeeper implements AutoCloseable {
         postponed
                 .keySet()
                 .removeIf(it -> it.ledger().size() == 0); // it may not be watched any more
-        for (PopQueue queue : popped.watched()) {
+        for (PopQueue queue : queues) {
             Postponed before = postponed.get(queue);
             long now = clock.nanoTime();
             long untilNanos = before == null ? now + FETCH_NANOS : before.untilNanos;
@@ -236,8 +247,7 @@ final class LeaseKeeper implements AutoCloseable {
         }
     }
 
-    private void shelve() {
-        List<PopQueue> queues = popped.watched();
+    private void shelve(List<PopQueue> queues) {
         long putOff = queues.stream().mapToLong(it -> it.shelving().putOffInHeap()).sum();
         for (PopQueue queue : queues) {
             if (queue.shelving().putOffInHeap() >= Shelf.MIN_LEASES
