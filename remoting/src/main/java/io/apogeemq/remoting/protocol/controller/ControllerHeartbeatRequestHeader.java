@@ -92,6 +92,9 @@ public record ControllerHeartbeatRequestHeader(
     }
 
     static Set<Long> ids(String separated) {
+        if (separated.isEmpty()) {
+            return Set.of();
+        }
         return ID.matcher(separated)
                 .results()
                 .limit(MAX_IDS)
