@@ -49,6 +49,10 @@ final class OutboundBatch {
         return bytes.writableBytes() >= more;
     }
 
+    boolean hasBodies() {
+        return !bodies.isEmpty();
+    }
+
     boolean isOfUsualSize() {
         return bytes.capacity() <= USUAL_BYTES;
     }

@@ -144,7 +144,12 @@ final class OutboundBytes {
 
     /** Writes everything to the socket. */
     void flush() {
-        if (batch != null) {
+        if (batch != null
+                && paced != null
+                && !batch.hasBodies()
+                && paced.takesAtOnce(batch.size())) {
+            encryptAtOnce();
+        } else if (batch != null) {
             long written =
                     writesDirectly()
                             ? batch.writeTo(((EpollSocketChannel) channel).fd(), ioThread.iov())
@@ -163,6 +168,16 @@ final class OutboundBytes {
             channel.flush();
         }
         unread.flushed();
+    }
+
+    private void encryptAtOnce() {
+        try {
+            ByteBuf piece = batch.bytes().copy();
+            release();
+            paced.send(piece);
+        } catch (OutOfMemoryError e) {
+            closeWithoutMemory(e);
+        }
     }
 
     /** Moves the unwritten part of the batch to the channel's queue. */

@@ -73,6 +73,28 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter implements Channel
         }
     }
 
+    /** Whether so many bytes can go to {@link #send} now, which spares them the queue and a second copy. */
+    boolean takesAtOnce(long bytes) {
+        return bytes <= PIECE_BYTES
+                && !isSending
+                && !isPassing
+                && waiting.isEmpty()
+                && context.channel().isActive();
+    }
+
+    /** Takes over a piece that is no part of the mapped log, and flushes it. */
+    void send(ByteBuf piece) {
+        writtenBytes += piece.readableBytes();
+        flushedBytes = writtenBytes;
+        pass(piece);
+    }
+
+    private void pass(ByteBuf piece) {
+        passedBytes += piece.readableBytes();
+        isSending = true;
+        context.writeAndFlush(piece).addListener(this);
+    }
+
     private void passOn() {
         if (isPassing) {
             return;
@@ -80,10 +102,7 @@ final class PacedWrites extends ChannelOutboundHandlerAdapter implements Channel
         isPassing = true;
         try {
             while (!isSending && passedBytes < flushedBytes && context.channel().isActive()) {
-                ByteBuf piece = take((int) Math.min(PIECE_BYTES, flushedBytes - passedBytes));
-                passedBytes += piece.readableBytes();
-                isSending = true;
-                context.writeAndFlush(piece).addListener(this);
+                pass(take((int) Math.min(PIECE_BYTES, flushedBytes - passedBytes)));
             }
         } catch (RuntimeException | VirtualMachineError e) { // no memory, or the log can't be read
             isSending = true; // for good: bytes are missing

@@ -30,6 +30,7 @@ class PacedWritesTest {
     private static final Duration PATIENCE = Duration.ofMillis(JdkPeer.PATIENCE_MILLIS);
     private static final int PULL = 1;
     private static final int SEND = 2;
+    private static final int ASK = 3;
     private static final int PULLED_BYTES = 1 << 20;
 
     /** More than the limit for unsent answers and the buffers of both sockets hold. */
@@ -50,7 +51,10 @@ class PacedWritesTest {
         public void onRequest(RemotingCommand request, ChannelConnection connection) {
             hasStaged |= request.code() == SEND;
             ByteBuf number = Unpooled.directBuffer(Integer.BYTES).writeInt(leases.size());
-            ByteBuf lease = Unpooled.wrappedBuffer(mapped.retainedSlice(), number);
+            ByteBuf lease =
+                    request.code() == ASK
+                            ? number
+                            : Unpooled.wrappedBuffer(mapped.retainedSlice(), number);
             leases.add(lease);
             RemotingCommand answer = RemotingCommand.response(0, null, fields -> {}, lease);
             answer.answer(request.opaque(), request.encoding());
@@ -102,6 +106,20 @@ class PacedWritesTest {
         }
 
         assertTrue(leases.stream().allMatch(lease -> lease.refCnt() == 0));
+    }
+
+    @Test
+    void aSmallAnswerDoesNotOvertakeThoseThatWait() throws Exception {
+        var in = new DataInputStream(peer.getInputStream());
+        for (int i = 0; i < 2 * PULLS; i++) {
+            request(i % 2 == 0 ? ASK : PULL, 1);
+        }
+        awaitBackPressure();
+
+        for (int i = 0; i < 2 * PULLS; i++) {
+            in.skipNBytes(in.readInt() - Integer.BYTES);
+            assertEquals(i, in.readInt());
+        }
     }
 
     @Test
