@@ -15,6 +15,7 @@ import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,6 +47,8 @@ final class AdministratorExchange {
     private final Caller client;
     private final Map<String, Long> dueNanos = new ConcurrentHashMap<>(); // by server
     private final Set<String> refusing = ConcurrentHashMap.newKeySet();
+    private final Set<String> informed = ConcurrentHashMap.newKeySet(); // have the report
+    private long listenedNanos; // guarded by this
     private UserTable.Content table; // guarded by this; null before the first turn
     private boolean wasLogOnly; // guarded by this
     private byte[] report; // guarded by this; of that table
@@ -59,6 +62,7 @@ final class AdministratorExchange {
         this.directory = directory;
         this.administrators = administrators;
         this.changes = changes;
+        this.listenedNanos = host.clock().nanoTime();
         this.keys = AdministratorReport.keysOf(host.guard().config());
         this.client = host.machine().client(new Restarts());
         host.onStop("administrators", client);
@@ -66,13 +70,14 @@ final class AdministratorExchange {
         host.every(TURN, "administrators", this::turn, host.admin());
     }
 
-    /** A server that has refused may come back upgraded. */
+    /** A server comes back without the report, and one that has refused may be upgraded. */
     private final class Restarts implements ConnectionListener {
         @Override
         public void onOpen(Connection connection) {}
 
         @Override
         public void onClose(Connection connection) {
+            informed.clear();
             refusing.forEach(server -> askIn(REPEAT, server));
         }
     }
@@ -97,17 +102,28 @@ final class AdministratorExchange {
             table = now;
             wasLogOnly = isLogOnly;
             dueNanos.keySet().retainAll(refusing);
+            informed.clear();
         }
         List<String> servers = new ArrayList<>(host.nameServers());
         servers.addAll(host.live().values().addresses(ReplicationKeys.CONTROLLER_ADDR));
         long nanos = host.clock().nanoTime();
         servers.stream()
+                .filter(it -> !informed.contains(it))
                 .filter(it -> nanos - dueNanos.getOrDefault(it, nanos) >= 0)
                 .forEach(this::tell);
+        // Each server has the news of the other replica sets, so they take turns.
+        if (nanos - listenedNanos >= REPEAT.toNanos()) {
+            listenedNanos = nanos;
+            servers.stream()
+                    .filter(informed::contains)
+                    .min(Comparator.comparingLong(it -> dueNanos.getOrDefault(it, nanos) - nanos))
+                    .ifPresent(this::tell);
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a later turn repeats what has failed
     private void tell(String server) {
+        informed.remove(server);
         askIn(REPEAT, server);
         var request =
                 RemotingCommand.request(
@@ -122,7 +138,11 @@ final class AdministratorExchange {
             refusing.remove(server);
             AdministratorReport.open(response.body(), keys)
                     .filter(it -> it.cluster().equals(host.identity().clusterName()))
-                    .ifPresent(administrators::hear);
+                    .ifPresent(
+                            news -> {
+                                informed.add(server);
+                                administrators.hear(news);
+                            });
             if (host.isMaster()) {
                 changes.catchUp();
             }
