@@ -29,12 +29,14 @@ record Comparison(Scenario scenario, Settings settings, Path folder) {
                                 settings.data(),
                                 folder.resolve("rival"))) {
             progress.accept("starting " + scenario.name());
+            // Ours first: Apache's idle servers would leave our compilers little of a small
+            // machine.
+            Ready ours = scenario.ours().enter(ourSite, settings.round());
+            method.warmUp("our side", ours.side());
             Entrant rivalEntrant =
                     settings.rival().isPresent() ? scenario.ours() : scenario.rival();
             Ready rival = rivalEntrant.enter(rivalSite, settings.round());
             method.warmUp("the rival", rival.side());
-            Ready ours = scenario.ours().enter(ourSite, settings.round());
-            method.warmUp("our side", ours.side());
 
             Result result = method.compare(ours.side(), rival.side());
             ourSite.requireAlive();
