@@ -3,6 +3,7 @@ package io.apogeemq.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.ManualClock;
@@ -18,7 +19,9 @@ import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.Crc31;
 import io.apogeemq.store.closed.ClosedStore;
 import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.file.ForwardingFiles;
 import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.read.TagMatches;
@@ -31,7 +34,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +54,7 @@ class PackedQueueTest {
 
     private final ManualClock clock = new ManualClock();
     private final List<AppendOutcome.Appended> records = new ArrayList<>();
+    private final AtomicReference<Runnable> afterReadAhead = new AtomicReference<>();
     private Random random;
     private Path root;
     private HandLoops loops;
@@ -152,6 +159,24 @@ class PackedQueueTest {
             requireAllFrom(0);
         }
         assertFalse(Files.exists(root.resolve("consumequeue/p")));
+    }
+
+    @Test
+    void forgetsADamagedUnitThatWasReadAheadDuringItsRepair() throws IOException {
+        random = new Random(1); // begins with a batch
+        fill(10);
+        reopen();
+        long damaged = records.get(1).queueOffset();
+        assertTrue(damaged > 1);
+        byte[] units = Files.readAllBytes(unitFile(0));
+        ByteBuffer.wrap(units).putLong(UNIT_BYTES, records.get(2).physicalOffset());
+        Files.write(unitFile(0), units);
+        afterReadAhead.set(() -> CompletableFuture.runAsync(() -> requireAllFrom(damaged)).join());
+
+        requireAllFrom(0);
+
+        assertNull(afterReadAhead.get());
+        assertEquals(1, store.stats().badEntries());
     }
 
     @Test
@@ -261,7 +286,7 @@ class PackedQueueTest {
     private void open() {
         loops = new HandLoops("retention", "checkpoint");
         store =
-                MessageStore.open(config(), ArrivalListener.NONE, clock, StoreFiles.onDisk(), loops)
+                MessageStore.open(config(), ArrivalListener.NONE, clock, new WatchedFiles(), loops)
                         .start();
     }
 
@@ -358,5 +383,27 @@ class PackedQueueTest {
                     }
                 });
         return numbers;
+    }
+
+    /** Runs {@link #afterReadAhead} once, when several units were read from the first file. */
+    private final class WatchedFiles extends ForwardingFiles {
+        WatchedFiles() {
+            super(StoreFiles.onDisk());
+        }
+
+        @Override
+        public StoreFile open(Path path) throws IOException {
+            return new ForwardingFile(super.open(path)) {
+                @Override
+                public int read(ByteBuffer target, long position) throws IOException {
+                    int bytes = super.read(target, position);
+                    if (bytes > UNIT_BYTES && path.equals(unitFile(0))) {
+                        Optional.ofNullable(afterReadAhead.getAndSet(null))
+                                .ifPresent(Runnable::run);
+                    }
+                    return bytes;
+                }
+            };
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.apogeemq.store.dispatch.LogReplay;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -24,13 +25,16 @@ final class BatchQueue extends ConsumeQueue {
     /** A unit that was read, with its queue offsets. */
     private record Cursor(long index, long base, long end) {}
 
-    /** The units from an index on, as one system call has read them. */
-    private record ReadAhead(long index, ByteBuffer units) {}
+    /** The units from an index on, as one system call has read them after so many rewrites. */
+    private record ReadAhead(long index, ByteBuffer units, long rewrites) {}
 
     private final UnitFiles units;
     private final LogView log;
     private final UnitRepair repair;
     private final Cursor[] cursors = new Cursor[CURSORS]; // racy on purpose: values are immutable
+
+    /** Outdates what was read ahead, also if its reader has yet to publish it. */
+    private final AtomicLong rewrites = new AtomicLong();
 
     private volatile long firstUnit; // written by whoever deletes dead files
     private volatile long endUnit; // written by: dispatch, before the messages are published
@@ -81,7 +85,7 @@ final class BatchQueue extends ConsumeQueue {
             endUnit = 0;
             firstUnit = 0;
             forcedUnit = 0;
-            ahead = null;
+            rewrites.incrementAndGet();
         }
         long index = endUnit;
         units.put(index, BatchUnit.of(record));
@@ -265,6 +269,7 @@ final class BatchQueue extends ConsumeQueue {
 
     private boolean readAt(long index, long from, int wanted, EntryBuffer target, int slot)
             throws IOException {
+        long rewritesBefore = rewrites.get();
         int count = (int) Math.min(endUnit - index, Math.min(wanted, UNITS_PER_READ));
         if (index < firstUnit || count <= 0) {
             return false;
@@ -272,7 +277,9 @@ final class BatchQueue extends ConsumeQueue {
         ReadAhead known = ahead;
         ahead = null;
         ByteBuffer read =
-                known != null && known.index == index ? known.units : units.get(index, count);
+                known != null && known.index == index && known.rewrites == rewritesBefore
+                        ? known.units
+                        : units.get(index, count);
         for (int i = 0; i < Math.min(count, read.limit() / BatchUnit.BYTES); i++) {
             BatchUnit unit = BatchUnit.read(read, i * BatchUnit.BYTES);
             if (!unit.holds(from + i)) {
@@ -284,7 +291,11 @@ final class BatchQueue extends ConsumeQueue {
             if (unit.messages() > 1) {
                 int used = (i + 1) * BatchUnit.BYTES;
                 if (used < read.limit()) {
-                    ahead = new ReadAhead(index + i + 1, read.slice(used, read.limit() - used));
+                    ahead =
+                            new ReadAhead(
+                                    index + i + 1,
+                                    read.slice(used, read.limit() - used),
+                                    rewritesBefore);
                 }
                 break;
             }
@@ -295,7 +306,7 @@ final class BatchQueue extends ConsumeQueue {
     @Override
     public boolean compareWithLog(long queueOffset) throws IOException {
         long index = repair.find(queueOffset, this, firstUnit, endUnit);
-        ahead = null;
+        rewrites.incrementAndGet();
         if (index >= 0) {
             BatchUnit unit = units.get(index);
             Arrays.fill(cursors, null); // they may be those of damaged units
