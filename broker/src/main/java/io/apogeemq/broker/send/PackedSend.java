@@ -107,7 +107,9 @@ final class PackedSend {
         int messages;
         try {
             int limit = Math.min(maxPlainBytes, PackedBatch.maxPlainBytes(body.remaining()));
-            messages = checkAndCount(PackedBatch.plain(send.header.sysFlag(), body, limit));
+            messages =
+                    PackedBatch.readPlain(
+                            send.header.sysFlag(), body, limit, PackedSend::checkAndCount);
         } catch (RecordFormatException e) {
             throw IllegalMessage.badBatch(e.getMessage());
         }

@@ -207,7 +207,7 @@ final class OutgoingMessage {
     /** The batch for a packed topic: compressed as a whole if that is wanted and brokers take it. */
     OutgoingMessage packed(Optional<CompressionType> compression) {
         if (compression.isPresent()) {
-            byte[] small = Compression.compress(compression.get(), body, bodyBytes);
+            byte[] small = Compression.compressBatch(compression.get(), body, bodyBytes);
             if (small.length < bodyBytes
                     && small.length >= ids.size() // each message needs a physical offset
                     && bodyBytes <= PackedBatch.maxPlainBytes(small.length)) {

@@ -1,7 +1,6 @@
 package io.apogeemq.common.message;
 
 import com.github.luben.zstd.Zstd;
-import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdInputStream;
 import io.apogeemq.common.error.ErrorCategory;
 import java.io.ByteArrayInputStream;
@@ -12,8 +11,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Queue;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.function.Function;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
@@ -37,13 +35,13 @@ public final class Compression {
     private static final int ZLIB_LEVEL = 5; // as in Apache's client
     private static final int ZSTD_LEVEL = 3;
 
+    /** Takes half the time of level 3, for a size within a few percent of it. */
+    private static final int ZSTD_BATCH_LEVEL = 1;
+
     /** Logs and JSON rarely shrink more, so their output needs no second buffer. */
     private static final int EXPECTED_RATIO = 8;
 
     private static final int MAX_FIRST_BYTES = 1024 * 1024;
-
-    /** Making one takes a tenth of the time for a small batch. Each holds about 160 KiB of native memory. */
-    private static final Queue<ZstdDecompressCtx> IDLE_DECOMPRESSORS = new ArrayBlockingQueue<>(4);
 
     private Compression() {}
 
@@ -53,14 +51,18 @@ public final class Compression {
             return switch (type) {
                 case ZLIB -> zlib(plain, length);
                 case LZ4 -> lz4(plain, length);
-                case ZSTD ->
-                        Zstd.compress(
-                                length == plain.length ? plain : Arrays.copyOf(plain, length),
-                                ZSTD_LEVEL);
+                case ZSTD -> zstd(plain, length, ZSTD_LEVEL);
             };
         } catch (IOException e) { // the streams write to memory
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** As {@link #compress}, but in favour of speed, since a producer's next batch waits for it. */
+    public static byte[] compressBatch(CompressionType type, byte[] plain, int length) {
+        return type == CompressionType.ZSTD
+                ? zstd(plain, length, ZSTD_BATCH_LEVEL)
+                : compress(type, plain, length);
     }
 
     /** Compresses one array after the other to zstd frames, and allocates only those. Confined to one thread. */
@@ -85,10 +87,33 @@ public final class Compression {
      * @throws RecordFormatException (caller) if the input is damaged or its output exceeds the limit
      */
     public static ByteBuffer decompress(CompressionType type, byte[] compressed, int maxBytes) {
-        ByteBuffer plain = type == CompressionType.ZSTD ? zstdAtOnce(compressed, maxBytes) : null;
-        if (plain != null) {
-            return plain;
+        if (type == CompressionType.ZSTD) {
+            try (ZstdWorkspace zstd = ZstdWorkspace.borrow()) {
+                ByteBuffer plain = zstd.decompressOrNull(compressed, maxBytes, byte[]::new);
+                if (plain != null) {
+                    return plain;
+                }
+            }
         }
+        return streamed(type, compressed, maxBytes);
+    }
+
+    /** As {@link #decompress}, but the output is only valid until the reader returns. */
+    static <T> T readPlain(
+            CompressionType type, byte[] compressed, int maxBytes, Function<ByteBuffer, T> reader) {
+        if (type == CompressionType.ZSTD) {
+            try (ZstdWorkspace zstd = ZstdWorkspace.borrow()) {
+                ByteBuffer plain = zstd.decompressOrNull(compressed, maxBytes, zstd::room);
+                if (plain != null) {
+                    return reader.apply(plain);
+                }
+            }
+        }
+        return reader.apply(streamed(type, compressed, maxBytes));
+    }
+
+    private static ByteBuffer streamed(CompressionType type, byte[] compressed, int maxBytes) {
+        ByteBuffer plain;
         boolean hasMore;
         try (InputStream in = reader(type, compressed)) {
             plain = read(in, compressed.length, maxBytes);
@@ -105,37 +130,6 @@ public final class Compression {
                             + " bytes allowed; raise the limit if such bodies are expected");
         }
         return plain;
-    }
-
-    /**
-     * A frame that states a small size needs no stream, whose buffers and finalizer cost as much as the
-     * work itself. Null for any other input, about which the stream then decides.
-     */
-    @SuppressWarnings(
-            "deprecation") // Apache's 4.9 client brings a zstd-jni that lacks the successor
-    private static ByteBuffer zstdAtOnce(byte[] compressed, int maxBytes) {
-        try {
-            long stated = Zstd.decompressedSize(compressed);
-            if (stated <= 0 || stated > Math.min(maxBytes, MAX_FIRST_BYTES)) {
-                return null;
-            }
-            byte[] plain = new byte[(int) stated];
-            return zstdInto(plain, compressed) == stated ? ByteBuffer.wrap(plain) : null;
-        } catch (RuntimeException e) {
-            return null;
-        }
-    }
-
-    private static int zstdInto(byte[] plain, byte[] compressed) {
-        ZstdDecompressCtx idle = IDLE_DECOMPRESSORS.poll();
-        ZstdDecompressCtx context = idle != null ? idle : new ZstdDecompressCtx();
-        try {
-            return context.decompress(plain, compressed);
-        } finally {
-            if (!IDLE_DECOMPRESSORS.offer(context)) {
-                context.close();
-            }
-        }
     }
 
     private static InputStream reader(CompressionType type, byte[] compressed) throws IOException {
@@ -157,6 +151,12 @@ public final class Compression {
             length += in.readNBytes(plain, length, plain.length - length);
         }
         return ByteBuffer.wrap(plain, 0, length);
+    }
+
+    private static byte[] zstd(byte[] plain, int length, int level) {
+        try (ZstdWorkspace zstd = ZstdWorkspace.borrow()) {
+            return zstd.compress(plain, length, level);
+        }
     }
 
     private static byte[] zlib(byte[] plain, int length) throws IOException {

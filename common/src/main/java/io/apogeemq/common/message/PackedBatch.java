@@ -4,6 +4,7 @@ import io.apogeemq.common.error.ErrorCategory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * A batch that is stored as one record, in a topic with {@code queue.type=BatchCQ}.
@@ -56,9 +57,27 @@ public final class PackedBatch {
         if (!SysFlag.isCompressed(sysFlag)) {
             return body;
         }
-        byte[] compressed = new byte[body.remaining()];
-        body.get(body.position(), compressed);
-        return Compression.decompress(SysFlag.compressionType(sysFlag), compressed, maxPlainBytes);
+        return Compression.decompress(
+                SysFlag.compressionType(sysFlag), bytesOf(body), maxPlainBytes);
+    }
+
+    /** Shows the {@link #plain} body to a reader, which must not keep it: its array is used again. */
+    public static <T> T readPlain(
+            int sysFlag, ByteBuffer body, int maxPlainBytes, Function<ByteBuffer, T> reader) {
+        if (!SysFlag.isCompressed(sysFlag)) {
+            return reader.apply(body);
+        }
+        return Compression.readPlain(
+                SysFlag.compressionType(sysFlag), bytesOf(body), maxPlainBytes, reader);
+    }
+
+    private static byte[] bytesOf(ByteBuffer body) {
+        if (body.hasArray() && body.array().length == body.remaining()) {
+            return body.array();
+        }
+        byte[] copy = new byte[body.remaining()];
+        body.get(body.position(), copy);
+        return copy;
     }
 
     /** Checks an uncompressed body, and counts its messages. Hot path: allocates nothing. */
@@ -105,8 +124,11 @@ public final class PackedBatch {
         if (!record.isPacked()) {
             return List.of(record);
         }
-        ByteBuffer plain = plain(record.sysFlag(), ByteBuffer.wrap(record.body()), MAX_PLAIN_BYTES);
-        return unpack(record, plain, record.hasIntactBody());
+        return readPlain(
+                record.sysFlag(),
+                ByteBuffer.wrap(record.body()),
+                MAX_PLAIN_BYTES,
+                plain -> unpack(record, plain, record.hasIntactBody()));
     }
 
     /** The same with a body that is given apart from the record. */

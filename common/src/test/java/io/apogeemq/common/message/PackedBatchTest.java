@@ -55,6 +55,23 @@ class PackedBatchTest {
         }
     }
 
+    @Test
+    void whatWasUnpackedSurvivesTheNextBatch() {
+        Optional<CompressionType> zstd = Optional.of(CompressionType.ZSTD);
+        byte[] two = BatchEncoder.encode(List.of(SMALL, SMALL));
+        MessageExt first = record(two, zstd, "2");
+        MessageExt shorter =
+                record(BatchEncoder.encode(List.of(Message.of("T", new byte[20]))), zstd, "1");
+        ByteBuffer plain = PackedBatch.plain(first.sysFlag(), ByteBuffer.wrap(first.body()), 1000);
+        MessageExt message = PackedBatch.unpack(first).get(0);
+
+        assertEquals(1, PackedBatch.unpack(shorter).size());
+
+        assertEquals(ByteBuffer.wrap(two), plain);
+        assertArrayEquals(SMALL.body(), message.body());
+        assertEquals(Optional.of("tag"), message.tags());
+    }
+
     @Property(tries = 500)
     void aDamagedBatchIsRefusedOrHasNoIntactMessage(
             @ForAll Optional<CompressionType> type,

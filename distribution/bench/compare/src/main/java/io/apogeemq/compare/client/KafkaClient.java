@@ -31,6 +31,7 @@ final class KafkaClient implements Client {
         settings.put("batch.size", BATCH_BYTES);
         settings.put("linger.ms", lingerMillis);
         settings.put("compression.type", topics.get(0).kind() == Topic.Kind.ZSTD ? "zstd" : "none");
+        settings.put("compression.zstd.level", 1); // as our producer, or levels would be compared
         producer =
                 new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
     }
