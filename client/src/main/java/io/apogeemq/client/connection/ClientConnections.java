@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.access.Credentials;
-import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.remoting.client.Caller;
@@ -50,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>Threads: safe for any thread. Owns one or two io threads (unless event loops are shared) and a
- * timer thread, and up to four that unpack batches; {@link #close} ends and joins them. Futures complete on io threads, so callbacks
+ * timer thread; {@link #close} ends and joins them. Futures complete on io threads, so callbacks
  * must not block.
  */
 public final class ClientConnections implements AutoCloseable {
@@ -61,9 +60,6 @@ public final class ClientConnections implements AutoCloseable {
 
     /** One minute by default; brokers register every 30 seconds. */
     private static final int REFRESHES_TO_FORGET = 2;
-
-    private static final int MAX_UNPACK_THREADS = 4;
-    private static final int MAX_WAITING_UNPACKS = 64;
 
     private static final String SAMPLE_ROUTE =
             """
@@ -82,7 +78,6 @@ public final class ClientConnections implements AutoCloseable {
     private final RemotingClient client;
     private final Caller signing;
     private final ClientTimer timer;
-    private final BoundedExecutor unpackers;
     private final NameServers nameServers;
     private final RouteCache routes;
     private final HeartbeatLoop heartbeats;
@@ -110,11 +105,6 @@ public final class ClientConnections implements AutoCloseable {
                         ? new EventLoops(name + "-io", from.ioThreads, EventLoops.Transport.AUTO)
                         : from.loops;
         this.timer = new ClientTimer(name + "-timer");
-        this.unpackers =
-                new BoundedExecutor(
-                        name + "-unpack",
-                        Math.min(MAX_UNPACK_THREADS, Runtime.getRuntime().availableProcessors()),
-                        MAX_WAITING_UNPACKS);
         this.client =
                 new RemotingClient(
                         ClientConfig.DEFAULT.withTls(tls),
@@ -197,13 +187,6 @@ public final class ClientConnections implements AutoCloseable {
     /** Runs short delayed and periodic tasks. */
     public ClientTimer timer() {
         return timer;
-    }
-
-    /** Runs a consumer's decompression beside the io threads, or on the calling thread if too much waits. */
-    public void unpack(Runnable task) {
-        if (!unpackers.tryExecute(task)) {
-            task.run();
-        }
     }
 
     /**
@@ -326,7 +309,6 @@ public final class ClientConnections implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        unpackers.close();
         timer.close();
         client.close();
         if (ownsLoops) {

@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * <p>The loop has no thread: responses, freed room and the timer trigger the next step. It ends
  * when its queue is retired.
  *
- * <p>Threads: one step at a time, on an io thread, the timer, a thread that unpacks, or the one that freed room.
+ * <p>Threads: one step at a time, on an io thread, the timer, or the thread that freed room.
  */
 final class PullLoop {
     private static final Logger log = LoggerFactory.getLogger(PullLoop.class);
@@ -60,9 +60,6 @@ final class PullLoop {
     private static final long UNWAITED_MILLIS = 10;
 
     private static final Duration UNWAITED_DELAY = Duration.ofMillis(50);
-
-    /** Less is unpacked in about the time that another thread needs to wake up. */
-    private static final int UNPACKED_ASIDE_BYTES = 16 * 1024;
 
     /** Remark of a response with code 21 after an operator reset the group's offsets. */
     private static final String RESET_REMARK = "OFFSET_RESET";
@@ -106,6 +103,8 @@ final class PullLoop {
 
     private long wantedBrokerId = BrokerData.MASTER_ID; // owned by the step that runs
     private long sentMillis; // owned by the step that runs
+    private long roundTripMillis; // owned by the step that runs
+    private PulledRecords lastAnswer = PulledRecords.none(); // owned by the step that runs
     private long finishedWhenSent; // owned by the step that runs
     private boolean isFailing; // owned by the step that runs
 
@@ -170,12 +169,15 @@ final class PullLoop {
         }
         if (style.carriesProgress() && !session.equals(openConnection())) {
             reconnect();
+        } else if (lastAnswer.hasNext(connections.clock().nanoTime())) {
+            appendNextPart();
         } else {
             pull();
         }
     }
 
     private void reconnect() {
+        lastAnswer = PulledRecords.none(); // another member may have consumed its rest
         owner.onReconnect(held)
                 .whenComplete(
                         (done, failure) -> {
@@ -218,6 +220,7 @@ final class PullLoop {
         RemotingCommand request =
                 RemotingCommand.request(
                         RequestCode.PULL_MESSAGE, header(member.get().isMaster(), growth));
+        lastAnswer = PulledRecords.none();
         connections
                 .call(member.get().address(), request, timings.pullTimeout())
                 .whenComplete(
@@ -242,7 +245,7 @@ final class PullLoop {
                 queue.topic(),
                 queue.queueId(),
                 held.messages().pulledTo(),
-                growth * style.batchMessages(),
+                style.messages(growth, lastAnswer.hasBatch()),
                 sysFlag,
                 carriesProgress ? progress : 0,
                 timings.pullSuspend().toMillis(),
@@ -291,44 +294,50 @@ final class PullLoop {
         boolean isOurs = response.fields().booleanOr(SendMessageResponseHeader.PACKED, false);
         ByteBuffer body = response.body().nioBuffer();
         List<MessageExt> records = RecordDecoder.decodePulled(body, queue, isOurs);
-        boolean hasBatch = UnpackedMessages.hasBatch(records);
-        if (!isOurs && hasBatch) {
-            held.noteForeignBatches();
-        }
         if (LightQueueName.isLight(queue.topic())) {
             records.replaceAll(this::inLightQueue);
         }
-        if (hasBatch && response.body().readableBytes() >= UNPACKED_ASIDE_BYTES) {
-            CompletableFuture.runAsync(
-                            () -> append(records, header.nextBeginOffset()), connections::unpack)
-                    .exceptionally(
-                            failure -> {
-                                onFailure(failure.getCause());
-                                return null;
-                            });
-        } else {
-            append(records, header.nextBeginOffset());
+        roundTripMillis = connections.clock().millis() - sentMillis;
+        lastAnswer =
+                new PulledRecords(
+                        records, header.nextBeginOffset(), connections.clock().nanoTime());
+        if (!isOurs && lastAnswer.hasBatch()) {
+            held.noteForeignBatches();
         }
+        appendNextPart();
     }
 
-    private void append(List<MessageExt> records, long nextOffset) {
+    private void appendNextPart() {
         long before = held.messages().pulledTo();
-        UnpackedMessages pulled = UnpackedMessages.of(records, before, nextOffset);
-        List<MessageExt> wanted = wanted(pulled.messages());
-        if (!subscriptions.isCurrent(queue.topic(), filter)
-                || !held.messages().append(wanted, pulled.nextOffset())) {
+        try {
+            if (!append(lastAnswer.next(before, style.batchMessages()))) {
+                return;
+            }
+        } catch (Throwable t) { // no memory: must end neither the loop nor the caller's delivery
+            lastAnswer = PulledRecords.none();
+            onFailure(t);
             return;
-        }
-        onSuccess();
-        held.rates().pulled(wanted.size(), connections.clock().millis() - sentMillis);
-        if (!wanted.isEmpty()) {
-            owner.onPulled(held);
         }
         if (held.messages().pulledTo() > before) {
             step();
         } else {
             again(timings.pullRetryDelay()); // no progress: avoid a busy loop
         }
+    }
+
+    /** Returns false if the loop is over. */
+    private boolean append(UnpackedMessages pulled) {
+        List<MessageExt> wanted = wanted(pulled.messages());
+        if (!subscriptions.isCurrent(queue.topic(), filter)
+                || !held.messages().append(wanted, pulled.nextOffset())) {
+            return false;
+        }
+        onSuccess();
+        held.rates().pulled(wanted.size(), roundTripMillis);
+        if (!wanted.isEmpty()) {
+            owner.onPulled(held);
+        }
+        return true;
     }
 
     private void onNothing(RemotingCommand response) {

@@ -23,6 +23,7 @@ record PullStyle(
     static final int DEFAULT_BATCH_BYTES = 256 * 1024;
 
     private static final int GROWTH = 4;
+    private static final int USUAL_COMPRESSION = 4;
 
     /** At this rate a grown pull is consumed in a tenth of a second. */
     private static final int FAST_MESSAGES_PER_MILLI = 40;
@@ -38,5 +39,10 @@ record PullStyle(
         return grows && millis >= 0 && consumed > FAST_MESSAGES_PER_MILLI * (millis + 1)
                 ? GROWTH
                 : 1;
+    }
+
+    /** The messages to ask for. The bytes of a grown pull hold more of them if they are compressed. */
+    int messages(int growth, boolean areCompressed) {
+        return growth * batchMessages * (growth > 1 && areCompressed ? USUAL_COMPRESSION : 1);
     }
 }

@@ -412,7 +412,8 @@ public final class PushConsumer extends GroupConsumer {
         /**
          * Messages asked for at a time, never more than the prefetch limit. Unless this or {@link
          * #pullThreshold} is set: 1,000 within 256 KiB, and four times as much while the listener
-         * consumes more than 40,000 messages of the queue a second. Apache's brokers send at most 32
+         * consumes more than 40,000 messages of the queue a second. That MiB may hold 16,000 messages in
+         * compressed batches, which are unpacked as room is freed. Apache's brokers send at most 32
          * unless {@code maxTransferCountOnMessageInMemory} allows more.
          */
         public Builder pullBatchSize(int messages) {

@@ -2,11 +2,13 @@ package io.apogeemq.client.consumer;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.PulledMessages;
 import io.apogeemq.client.compress.BodyCodec;
+import io.apogeemq.client.compress.UnpackedMessages;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.common.message.CompressionType;
@@ -20,9 +22,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -65,21 +65,58 @@ class PackedTopicTest {
     }
 
     @Test
-    void largeAnswersKeepTheirOrderThoughOtherThreadsUnpackThem() {
-        byte[] noise = new byte[40_000];
-        new Random(1).nextBytes(noise);
-        byte[] large = BatchEncoder.encode(Collections.nCopies(2, Message.of(TOPIC, noise)));
-        for (int offset = 0; offset < 40; offset += 2) {
-            store(offset, 2, large);
-        }
+    void aLargeAnswerKeepsItsOrderThoughItIsUnpackedInParts() {
+        storeForOneAnswer();
 
-        started.add(builder().subscribe(TOPIC).orderly(this::take).build());
+        started.add(
+                builder()
+                        .subscribe(TOPIC)
+                        .pullThreshold(15, 1 << 20, 30)
+                        .orderly(this::take)
+                        .build());
 
-        awaitOffset(40);
-        assertEquals(range(0, 40), offsets(received));
-        assertTrue(
-                Thread.getAllStackTraces().keySet().stream()
-                        .anyMatch(it -> it.getName().contains("-unpack-")));
+        awaitOffset(500);
+        assertEquals(range(3, 500), offsets(received));
+    }
+
+    @Test
+    void manyThreadsGetEachWantedMessageOfALargeAnswerOnce() {
+        storeForOneAnswer();
+
+        started.add(
+                builder()
+                        .subscribe(TOPIC, FilterExpression.tags("even"))
+                        .pullThreshold(15, 1 << 20, 30)
+                        .listener(this::take)
+                        .build());
+
+        awaitOffset(500);
+        assertEquals(
+                range(3, 500).stream().filter(it -> it % 2 == 0).toList(),
+                offsets(received).stream().sorted().toList());
+    }
+
+    @Test
+    void theRestOfAnAnswerWaitsPackedForASecond() {
+        var answer = new PulledRecords(List.of(tenFrom(0), tenFrom(10), tenFrom(20)), 35, 0);
+
+        UnpackedMessages first = answer.next(3, 15);
+
+        assertEquals(range(3, 20), offsets(first.messages()));
+        assertEquals(20, first.nextOffset());
+        assertTrue(answer.hasNext(0));
+        assertFalse(answer.hasNext(Duration.ofSeconds(1).toNanos()));
+        assertEquals(35, answer.next(20, 15).nextOffset());
+        assertFalse(answer.hasNext(0));
+    }
+
+    @Test
+    void theRestOfAnAnswerIsPulledAgainIfAPartEndsEarly() {
+        MessageExt lying = record(0, 10, batch(0, 3));
+        var answer = new PulledRecords(List.of(lying, tenFrom(10), tenFrom(20)), 30, 0);
+
+        assertEquals(10, answer.next(0, 15).nextOffset());
+        assertFalse(answer.hasNext(0));
     }
 
     @Test
@@ -225,28 +262,42 @@ class PackedTopicTest {
                         .toList());
     }
 
+    private void storeForOneAnswer() {
+        broker.sendsAllAtOnce = true;
+        for (int offset = 0; offset < 500; offset += 10) {
+            broker.store(Q0, tenFrom(offset));
+        }
+        broker.setOffset(Q0, 3);
+    }
+
     private void store(long offset, int claimed, byte[] plain) {
+        broker.store(Q0, record(offset, claimed, plain));
+    }
+
+    private static MessageExt tenFrom(long offset) {
+        return record(offset, 10, batch(offset, offset + 10));
+    }
+
+    private static MessageExt record(long offset, int claimed, byte[] plain) {
         byte[] body = BodyCodec.compress(CompressionType.ZSTD, plain);
         InetSocketAddress host = new InetSocketAddress("127.0.0.1", 10911);
-        broker.store(
-                Q0,
-                new MessageExt(
-                        TOPIC,
-                        0,
-                        offset,
-                        5000 + 1000 * offset,
-                        0,
-                        SysFlag.withCompression(PackedBatch.FLAGS, CompressionType.ZSTD),
-                        1,
-                        host,
-                        2,
-                        host,
-                        0,
-                        0,
-                        MessageExt.crcOf(body),
-                        body,
-                        MessageProperties.EMPTY.with(PropertyKeys.INNER_NUM, "" + claimed),
-                        100));
+        return new MessageExt(
+                TOPIC,
+                0,
+                offset,
+                5000 + 1000 * offset,
+                0,
+                SysFlag.withCompression(PackedBatch.FLAGS, CompressionType.ZSTD),
+                1,
+                host,
+                2,
+                host,
+                0,
+                0,
+                MessageExt.crcOf(body),
+                body,
+                MessageProperties.EMPTY.with(PropertyKeys.INNER_NUM, "" + claimed),
+                100);
     }
 
     private static List<Long> offsets(List<MessageExt> messages) {

@@ -100,6 +100,9 @@ final class ScriptedBroker implements AutoCloseable {
     /** Whether it finds single messages in packed batches, as ours do and Apache's don't. */
     volatile boolean knowsPackedMessages;
 
+    /** Whether a pull gets more than it asks for, as if it had grown. */
+    volatile boolean sendsAllAtOnce;
+
     /** A message that came in; this broker does not deliver it. */
     record SentMessage(
             SendMessageRequestHeader header, MessageProperties properties, byte[] body) {}
@@ -372,7 +375,7 @@ final class ScriptedBroker implements AutoCloseable {
         long next = offset;
         for (MessageExt message : messages.get(queue)) {
             long end = message.queueOffset() + PackedBatch.messages(message);
-            if (end > offset && next - offset < pull.maxMsgNums()) {
+            if (end > offset && (sendsAllAtOnce || next - offset < pull.maxMsgNums())) {
                 body.writeBytes(RecordEncoder.encode(message));
                 next = end;
             }
