@@ -30,6 +30,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.ToLongBiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,6 +115,7 @@ public final class LogTruncation {
     private volatile boolean isWatching;
     private volatile boolean followsCut;
     private volatile boolean knowsEnds = true;
+    private volatile ToLongBiFunction<String, Integer> endsAtCut = (topic, queueId) -> MAX_LOST;
 
     LogTruncation(
             Duration watchTime,
@@ -207,8 +209,13 @@ public final class LogTruncation {
         return watch;
     }
 
-    /** For a slave that learns of a {@link RecentCut}. It may not have the log up to there, so it judges by commits alone. */
-    public void distrustGroups() {
+    /** For a slave that learns of a {@link RecentCut}. It may not have the log up to there yet, so it looks the ends up when asked. */
+    public void learnOfCut(MessageStore store, long cutAt) {
+        endsAtCut =
+                (topic, queueId) ->
+                        LightQueueName.isLight(topic) && queueId == 0
+                                ? lightEnds.endAt(topic, cutAt)
+                                : endAtCut(store, topic, queueId, cutAt);
         readers.clear();
         lightReaders.clear();
         startNanos = clock.nanoTime();
@@ -446,9 +453,11 @@ public final class LogTruncation {
     }
 
     private long end(String topic, int queueId) {
-        if (!knowsEnds) {
-            return MAX_LOST;
-        }
+        long atCut = Math.min(MAX_LOST, endsAtCut.applyAsLong(topic, queueId));
+        return knowsEnds ? Math.min(atCut, endAtStart(topic, queueId)) : atCut;
+    }
+
+    private long endAtStart(String topic, int queueId) {
         return LightQueueName.isLight(topic) && queueId == 0
                 ? Math.max(end(ends, topic, 0), lightEnds.endAt(topic, end(ends, LOG_END, 0)))
                 : end(ends, topic, queueId);

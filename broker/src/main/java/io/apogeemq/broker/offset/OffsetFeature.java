@@ -296,7 +296,7 @@ public final class OffsetFeature {
                 takeover.distrustsCrashes() && store.hadCrashed()
                         ? opened.afterCrash(store)
                         : opened;
-        earlierCut.ifPresent(it -> watch.distrustGroups());
+        earlierCut.ifPresent(it -> watch.learnOfCut(store, it));
         return watch;
     }
 }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,7 @@ public final class Follower implements AutoCloseable {
     private final Optional<LogEpochs> epochs;
     private final Lookup master;
     private final StoreChanges changes;
-    private final Runnable onReusedOffsets;
+    private final LongConsumer onReusedOffsets;
     private final Site site;
     private final Optional<CommandHeader> standbySite;
     private final SharedLogMarker shared;
@@ -93,7 +94,7 @@ public final class Follower implements AutoCloseable {
             Lookup master,
             Site site,
             StoreChanges changes,
-            Runnable onReusedOffsets) {
+            LongConsumer onReusedOffsets) {
         this.onReusedOffsets = onReusedOffsets;
         this.site = site;
         this.standbySite =
@@ -229,9 +230,7 @@ public final class Follower implements AutoCloseable {
             store.retention().followMaster(follow.logStart()); // a full disk takes nothing before
             shared.set();
             masterEndAtStart = follow.logEnd();
-            if (link.reusesOffsets()) {
-                onReusedOffsets.run();
-            }
+            link.recentCut().ifPresent(onReusedOffsets);
             stream = link.connect(follow);
             connectedNanos = clock.nanoTime();
             state = new State("following", Optional.of(from));

@@ -64,7 +64,7 @@ public final class FollowerFeature {
                             master,
                             site,
                             changes,
-                            core.offsets().truncation()::distrustGroups);
+                            cutAt -> core.offsets().truncation().learnOfCut(host.store(), cutAt));
             var copies =
                     new TableCopies(
                             core, follower, delays.copiedProgress(), !site.isStandby(), changes);

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -165,9 +166,9 @@ final class MasterLink implements AutoCloseable {
         return hasLost;
     }
 
-    /** Whether the master's log has a {@link RecentCut}. */
-    boolean reusesOffsets() {
-        return cutAt >= 0;
+    /** Where the master's log has a {@link RecentCut}. */
+    OptionalLong recentCut() {
+        return cutAt >= 0 ? OptionalLong.of(cutAt) : OptionalLong.empty();
     }
 
     /** Whether the master is a standby that has given up confirmed messages, as an operator said. */

@@ -336,11 +336,15 @@ class ScriptedMishapsTest {
                 });
     }
 
-    @Test
-    void aSlaveTellsAConsumerOfReusedOffsetsToo() {
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void aSlaveTellsAConsumerOfReusedOffsetsToo(boolean keepsOwnOffsets) {
         MishapScenario.play(
                 new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
                 it -> {
+                    if (keepsOwnOffsets) {
+                        it.traffic.keepOwnOffsets();
+                    }
                     reuseOffsetsBehindTheConsumer(it);
                     BrokerHost slave = it.deployment.active().slaves().get(0);
                     var answer = it.traffic.consumeAt(slave, Topic.PLAIN).orElseThrow();
