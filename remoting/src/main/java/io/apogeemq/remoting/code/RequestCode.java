@@ -521,40 +521,97 @@ public final class RequestCode {
 
     // ApogeeMQ only, far from RocketMQ's codes
 
-    /** Admin tool to broker: verify the store, or report the progress. */
+    /**
+     * Admin tool to broker: verify the store, or report the progress.
+     *
+     * <p>Fields: {@code action} ({@code start}, {@code status}, {@code stop}), {@code bytesPerSecond}. Answer: the
+     * latest verification of the store.
+     */
     public static final int VERIFY_STORE = 30_001;
 
-    /** Admin tool to broker: send dead letters of a group again, or report the progress. */
+    /**
+     * Admin tool to broker: send dead letters of a group again, or report the progress.
+     *
+     * <p>Fields: {@code action} ({@code start}, {@code start-open}, {@code fetch}, {@code status}, {@code stop}),
+     * {@code group}; the body of the first three says which messages go where. Answer: the latest redrives of the
+     * group.
+     */
     public static final int REDRIVE_DEAD_LETTERS = 30_002;
 
-    /** Admin tool to broker: list the open transactions. */
+    /**
+     * Admin tool to broker: list the open transactions.
+     *
+     * <p>Fields: {@code queueOffset}, {@code most}. Answer: the open transactions.
+     */
     public static final int LIST_TRANSACTIONS = 30_003;
 
-    /** Admin tool to broker: list the messages that wait for their delivery time. */
+    /**
+     * Admin tool to broker: list the messages that wait for their delivery time.
+     *
+     * <p>Fields: {@code topic}, {@code fromSecond}, {@code most}, {@code withDelayLevels}. Answer: the messages that
+     * wait for their delivery time.
+     */
     public static final int LIST_TIMERS = 30_004;
 
-    /** Replica to master: compare the logs before the master sends its own. */
+    /**
+     * Replica to master: compare the logs before the master sends its own.
+     *
+     * <p>Fields: cluster, name and id of a slave, the epoch of the master that it expects, and the end of its log; the
+     * body has checksums of its newest records. Answer: the newest record that both logs have, and a ticket for the
+     * replication port if that is the last one; the body has the epochs.
+     */
     public static final int ATTACH_REPLICA = 30_005;
 
-    /** Replica to master: the tables of topics, groups and progress that have changed. */
+    /**
+     * Replica to master: the tables of topics, groups and progress that have changed.
+     *
+     * <p>Fields: the body has the versions of a slave's tables. Answer: the tables that have changed.
+     */
     public static final int COPY_TABLES = 30_006;
 
-    /** Admin tool to broker: which dead letters of a group are open, redriven or dismissed. */
+    /**
+     * Admin tool to broker: which dead letters of a group are open, redriven or dismissed.
+     *
+     * <p>Fields: {@code consumerGroup}. Answer: the bounds of its dead letters and their states.
+     */
     public static final int GET_DEAD_LETTER_STATES = 30_007;
 
-    /** Admin tool to broker: close open dead letters of a group without sending them. */
+    /**
+     * Admin tool to broker: close open dead letters of a group without sending them.
+     *
+     * <p>Fields: {@code consumerGroup}; the body says which letters, and from which offset. Answer: the body for the
+     * next request, with the number dismissed so far.
+     */
     public static final int DISMISS_DEAD_LETTERS = 30_008;
 
-    /** Replica to master: a part of a snapshot of its tables, or only its progress. */
+    /**
+     * Replica to master: a part of a snapshot of its tables, or only its progress.
+     *
+     * <p>Fields: {@code withTables}; for later parts {@code id} and {@code from}. Answer: up to 1 MiB of a snapshot of
+     * all tables, or of the progress of deliveries.
+     */
     public static final int FETCH_STATE = 30_010;
 
-    /** Replica to master: offsets that consumers have committed at the replica. */
+    /**
+     * Replica to master: offsets that consumers have committed at the replica.
+     *
+     * <p>Fields: the body has offsets that were committed at a slave. Answer: nothing.
+     */
     public static final int FORWARD_COMMITS = 30_011;
 
-    /** Member to member: bytes of its log, to repair a damaged one. */
+    /**
+     * Member to member: bytes of its log, to repair a damaged one.
+     *
+     * <p>Fields: {@code clusterName}, {@code brokerName}, {@code from}, {@code maxBytes}. Answer: up to 1 MiB of the
+     * log, unverified; {@code epoch}, {@code epochStart}, {@code confirmedEnd}, {@code members}.
+     */
     public static final int READ_LOG = 30_034;
 
-    /** Admin tool to broker: stop reporting the lost messages that an operator has seen. */
+    /**
+     * Admin tool to broker: stop reporting the lost messages that an operator has seen.
+     *
+     * <p>Fields: {@code upTo}. Answer: nothing; the broker no longer reports its losses up to that number.
+     */
     public static final int ACKNOWLEDGE_LOSS = 30_035;
 
     /** Controller to controller: a call of the Raft protocol. */
@@ -569,7 +626,12 @@ public final class RequestCode {
     /** Controller to controller: who it is, and in which group. */
     public static final int CONTROLLER_STATUS = 30_022;
 
-    /** Admin tool to master: fix the tables and the end of the log for a backup. */
+    /**
+     * Admin tool to master: fix the tables and the end of the log for a backup.
+     *
+     * <p>Fields: none. Answer: a {@code session}, its time, the start and the confirmed end of the log, the length of
+     * the tables.
+     */
     public static final int BEGIN_BACKUP = 30_030;
 
     /** Admin tool to master: a part of the tables of a backup. */
@@ -578,13 +640,21 @@ public final class RequestCode {
     /** Admin tool to master: a part of the log of a backup. */
     public static final int READ_BACKUP_LOG = 30_032;
 
-    /** Admin tool to master: end and checksum of the last record before an offset. */
+    /**
+     * Admin tool to master: end and checksum of the last record before an offset.
+     *
+     * <p>Fields: the same. Answer: end and checksum of the last record up to {@code to}.
+     */
     public static final int MARK_BACKUP_LOG = 30_033;
 
     /** Broker to controller, before it registers: how far the store with its id had come. */
     public static final int GET_STORE_HISTORY = 30_040;
 
-    /** Admin tool to broker: how far groups are behind. */
+    /**
+     * Admin tool to broker: how far groups are behind.
+     *
+     * <p>Fields: see {@code remoting.protocol.lag}. Answer: the lag of groups.
+     */
     public static final int GET_LAG = 30_050;
 
     /** Admin tool to master: what INVOKE_BROKER_TO_RESET_OFFSET would do. */
@@ -593,7 +663,12 @@ public final class RequestCode {
     /** Admin tool to master: what CLONE_GROUP_OFFSET would do. */
     public static final int PREVIEW_CLONE_OFFSET = 30_052;
 
-    /** Admin tool to master: moves a group past one message, if it still stands there. */
+    /**
+     * Admin tool to master: moves a group past one message, if it still stands there.
+     *
+     * <p>Fields: those of 222, and {@code ifAt}: refuses unless that is the group's next offset, and sends 220 to its
+     * push consumers. Answer: that of 222.
+     */
     public static final int SKIP_MESSAGE = 30_053;
 
     /** Admin tool to broker: lag, members and dead letters of all groups, a row for each. */
@@ -602,10 +677,20 @@ public final class RequestCode {
     /** Admin tool to broker: queues, messages and rates of all topics, a row for each. */
     public static final int LIST_TOPIC_SUMMARIES = 30_105;
 
-    /** Admin tool to master: a page of the channels of a topic, with their lag. */
+    /**
+     * Admin tool to master: a page of the channels of a topic, with their lag.
+     *
+     * <p>Fields: a parent topic, a prefix, and the name after which the page begins. Answer: its lite topics with the
+     * lag of each group.
+     */
     public static final int LIST_LITE_TOPICS = 30_150;
 
-    /** Admin tool to broker: what the rules say about a user's request, and which one decides. */
+    /**
+     * Admin tool to broker: what the rules say about a user's request, and which one decides.
+     *
+     * <p>Fields: {@code username}, {@code action}, {@code resource}, {@code sourceIp}. Answer: the decision and its
+     * rule.
+     */
     public static final int EXPLAIN_ACCESS = 30_110;
 
     /** Admin tool to broker: sets a password and keeps the present one; without one, ends the previous one. */
@@ -617,16 +702,35 @@ public final class RequestCode {
     /** Admin tool to broker: creates or replaces a user that another broker has exported. */
     public static final int IMPORT_USER = 30_113;
 
-    /** Admin tool to master: start or stop a copy job, or report the progress. */
+    /**
+     * Admin tool to master: start or stop a copy job, or report the progress.
+     *
+     * <p>Fields: {@code action} ({@code size}, {@code check}, {@code start}, {@code status}, {@code finish},
+     * {@code stop}, {@code forget}, {@code release}), {@code name}, for a check {@code bytes}, for forget
+     * {@code keepsName}; the body of the first three is the order. Answer: jobs and holds; {@code bytes} for a size.
+     */
     public static final int COPY_JOB = 30_060;
 
-    /** Master to master: records of a queue, for a copy job. */
+    /**
+     * Master to master: records of a queue, for a copy job.
+     *
+     * <p>Fields: {@code brokerName}, {@code topic}, {@code queueId}, {@code queueOffset}, {@code maxMessages}. Answer:
+     * stored records; {@code minOffset}, {@code maxOffset}, {@code damaged}.
+     */
     public static final int READ_FOR_COPY = 30_061;
 
-    /** Master to master: keep the log of a copy job, or release it. */
+    /**
+     * Master to master: keep the log of a copy job, or release it.
+     *
+     * <p>Fields: the body has job, brokers, topic and ranges. Answer: the bounds of the queues.
+     */
     public static final int HOLD_FOR_COPY = 30_062;
 
-    /** Admin tool to master: hand the backlog of a group to a copy job. */
+    /**
+     * Admin tool to master: hand the backlog of a group to a copy job.
+     *
+     * <p>Fields: the body has both groups, both topics, the rate, {@code force} and {@code dryRun}. Answer: the job.
+     */
     public static final int DIVERT_BACKLOG = 30_063;
 
     /** Admin tool to broker: the recorded plans of growth, with their steps. */
@@ -653,7 +757,11 @@ public final class RequestCode {
     /** Admin tool to broker: its clock, its disk, and the groups that are in trouble. */
     public static final int INSPECT_BROKER = 30_086;
 
-    /** Admin tool to name server: the broker names that have lost their last member. */
+    /**
+     * Admin tool to name server: the broker names that have lost their last member.
+     *
+     * <p>Fields: none; a NameServer takes it. Answer: the replica sets that have lost their last broker.
+     */
     public static final int GET_GONE_BROKERS = 30_087;
 
     /** Admin tool to any server: what it is open to. */
@@ -662,10 +770,18 @@ public final class RequestCode {
     /** Anybody to any server: whether it has access control, and who signed this request. */
     public static final int WHO_AM_I = 30_121;
 
-    /** Admin tool to any server: the end of the log of its process. */
+    /**
+     * Admin tool to any server: the end of the log of its process.
+     *
+     * <p>Fields: none; every kind of server takes it. Answer: up to 1 MiB from the end of its log file, as text.
+     */
     public static final int GET_RECENT_LOG = 30_122;
 
-    /** Ours: what a server refuses, whether its tasks are well, and whether it would start again. */
+    /**
+     * Ours: what a server refuses, whether its tasks are well, and whether it would start again.
+     *
+     * <p>Fields: none; every kind of server takes it. Answer: its probes, failing tasks, refusals and unusable files.
+     */
     public static final int GET_VITALS = 30_123;
 
     /** Ours: a gateway in a process of its own tells a broker its vitals. */
@@ -680,16 +796,33 @@ public final class RequestCode {
     /** Admin tool to any server: which versions of the super users it takes. */
     public static final int GET_ADMINISTRATORS = 30_129;
 
-    /** Admin tool to name server: a new certificate for its process. */
+    /**
+     * Admin tool to name server: a new certificate for its process.
+     *
+     * <p>Fields: none; a NameServer takes it; the body is {@code NewCertificate}, at most 1 MiB. Answer: nothing.
+     */
     public static final int INSTALL_CERTIFICATE = 30_135;
 
-    /** Admin tool to broker: messages by key, also those that wait, and in all topics. */
+    /**
+     * Admin tool to broker: messages by key, also those that wait, and in all topics.
+     *
+     * <p>Fields: those of {@code QUERY_MESSAGE}; an empty {@code topic} means all. Answer: stored records, also those
+     * that wait for the topic.
+     */
     public static final int FIND_MESSAGES = 30_140;
 
-    /** Admin tool to broker: what has become of the message at an offset. */
+    /**
+     * Admin tool to broker: what has become of the message at an offset.
+     *
+     * <p>Fields: {@code offset}. Answer: the state of that message.
+     */
     public static final int GET_MESSAGE_STATES = 30_141;
 
-    /** Standby to the master of the active site: as ATTACH_REPLICA. */
+    /**
+     * Standby to the master of the active site: as ATTACH_REPLICA.
+     *
+     * <p>Fields: those of 30005, {@code site} and {@code nameServers}. Answer: that of 30005.
+     */
     public static final int ATTACH_STANDBY = 30_300;
 
     /** Standby to the master of the active site: stop appending, and become my standby. */
@@ -704,13 +837,26 @@ public final class RequestCode {
     /** Admin tool to the master of a site: follow the active site, and give up what that lacks. */
     public static final int REJOIN_AS_STANDBY = 30_304;
 
-    /** Admin tool to the active master: the other site is gone for good. */
+    /**
+     * Admin tool to the active master: the other site is gone for good.
+     *
+     * <p>Fields: none. Answer: nothing.
+     */
     public static final int FORGET_STANDBY = 30_313;
 
-    /** What a master has archived, and what keeps it from archiving. */
+    /**
+     * What a master has archived, and what keeps it from archiving.
+     *
+     * <p>Fields: none. Answer: what a master has archived, its problems and the foreign objects.
+     */
     public static final int GET_ARCHIVE_STATUS = 30_390;
 
-    /** Adopts, removes or forgets objects of the archive, or releases a restored store. */
+    /**
+     * Adopts, removes or forgets objects of the archive, or releases a restored store.
+     *
+     * <p>Fields: {@code action}: {@code adopt}, {@code remove}, {@code forget} or {@code release}; {@code folder}.
+     * Answer: nothing.
+     */
     public static final int CHANGE_ARCHIVE = 30_391;
 
     private static final Map<Integer, String> NAMES = CodeNames.of(RequestCode.class);
