@@ -119,12 +119,21 @@ public final class ProcessCpu {
 
     /** Resident anonymous memory in bytes. */
     OptionalLong anonymousBytes() {
+        return statusBytes("RssAnon:");
+    }
+
+    /** All resident memory in bytes, including the pages of mapped files. */
+    public OptionalLong residentBytes() {
+        return statusBytes("VmRSS:");
+    }
+
+    private OptionalLong statusBytes(String label) {
         if (pid.isEmpty()) {
             return OptionalLong.empty();
         }
         try {
             for (String line : Files.readAllLines(PROC.resolve(pid.getAsLong() + "/status"))) {
-                if (line.startsWith("RssAnon:")) {
+                if (line.startsWith(label)) {
                     return OptionalLong.of(Long.parseLong(line.replaceAll("\\D", "")) * 1024);
                 }
             }

@@ -16,7 +16,8 @@ public enum Figure {
     CONSUME_SERVER_CPU("consuming: server CPU, µs a message"),
     CONSUME_CLIENT_CPU("consuming: client CPU, µs a message"),
     START_CPU("CPU, s"),
-    START_TIME("until it is ready, s");
+    START_TIME("until it is ready, s"),
+    START_MEMORY("resident memory, MiB");
 
     private final String title;
 

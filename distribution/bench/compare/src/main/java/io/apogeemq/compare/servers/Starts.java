@@ -25,8 +25,10 @@ public final class Starts implements Side {
         // Apache's manual advises touching the heap only if the time of the start does not matter.
         long pid = servers.startBroker(site, 0, "-XX:-AlwaysPreTouch");
         double seconds = (System.nanoTime() - startNanos) / 1e9;
-        double cpu = ProcessCpu.of(pid).read().tickSeconds();
+        ProcessCpu broker = ProcessCpu.of(pid);
+        double cpu = broker.read().tickSeconds();
+        double mebibytes = broker.residentBytes().orElseThrow() / (double) (1 << 20);
         site.discard("broker0");
-        return new Sample(Map.of(Figure.START_CPU, cpu, Figure.START_TIME, seconds), 0, List.of());
+        return new Sample(Map.of(Figure.START_CPU, cpu, Figure.START_TIME, seconds, Figure.START_MEMORY, mebibytes), 0, List.of());
     }
 }
