@@ -39,6 +39,7 @@ final class LogFiles {
     private final int fileBytes;
     private final long flushedOffset;
     private final DamageReport damage;
+    private boolean isNew;
 
     /** @param flushedOffset the log was flushed below this */
     LogFiles(
@@ -71,12 +72,18 @@ final class LogFiles {
             }
             queue.add(MappedFile.open(files, path, fileBytes));
         }
-        if (queue.isEmpty()) {
+        isNew = queue.isEmpty();
+        if (isNew) {
             queue.add(
                     MappedFile.create(
                             files, directory.resolve(StoreLayout.segmentName(0)), fileBytes));
         }
         return queue;
+    }
+
+    /** Whether {@link #open} has created the only file, which therefore holds nothing but zeros. */
+    boolean isNew() {
+        return isNew;
     }
 
     /** Segment files of a directory in order; ignores other files, with a warning. */

@@ -150,6 +150,7 @@ public final class StoreOpener {
      */
     private record Before(
             MappedFileQueue segments,
+            boolean isLogNew,
             StoreCheckpoint checkpoint,
             QueueRegistry registry,
             QueueRegistry.Content written,
@@ -290,14 +291,14 @@ public final class StoreOpener {
         losses.checkFiles(found);
 
         DamageReport damage = new DamageReport();
-        MappedFileQueue segments =
+        LogFiles logFiles =
                 new LogFiles(
-                                files,
-                                layout.commitLogDir(),
-                                config.commitLogFileBytes(),
-                                found.flushedOffset(),
-                                damage)
-                        .open();
+                        files,
+                        layout.commitLogDir(),
+                        config.commitLogFileBytes(),
+                        found.flushedOffset(),
+                        damage);
+        MappedFileQueue segments = logFiles.open();
         boolean crashed = abortMarker.isPresent();
         // A crash may have interrupted the replacement of the file.
         reportLostFiles(found, written, !isRegistryIntact && !crashed, damage);
@@ -324,6 +325,7 @@ public final class StoreOpener {
         }
         return new Before(
                 segments,
+                logFiles.isNew(),
                 checkpoint,
                 registry,
                 written,
@@ -530,7 +532,8 @@ public final class StoreOpener {
         long derivedBelow = derived.completeBelow(plan.writtenBelow());
         long missing = derived.queuesFrom();
         long from = derived.firstMissing(missing);
-        long end = recovery.findEnd(Math.min(plan.scanFrom(), from), from, missing, plan.isClean());
+        boolean endsAtZeros = plan.isClean() || before.isLogNew();
+        long end = recovery.findEnd(Math.min(plan.scanFrom(), from), from, missing, endsAtZeros);
         // The last crash can't have damaged flushed data, which is already in the queues.
         long whole = Math.min(damage.firstOffset(found.flushedOffset()), end);
         if (whole < derivedBelow || isShorterThanBefore(found, end)) {

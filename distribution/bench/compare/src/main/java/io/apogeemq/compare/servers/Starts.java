@@ -29,6 +29,15 @@ public final class Starts implements Side {
         double cpu = broker.read().tickSeconds();
         double mebibytes = broker.residentBytes().orElseThrow() / (double) (1 << 20);
         site.discard("broker0");
-        return new Sample(Map.of(Figure.START_CPU, cpu, Figure.START_TIME, seconds, Figure.START_MEMORY, mebibytes), 0, List.of());
+        return new Sample(
+                Map.of(
+                        Figure.START_CPU,
+                        cpu,
+                        Figure.START_TIME,
+                        seconds,
+                        Figure.START_MEMORY,
+                        mebibytes),
+                0,
+                List.of());
     }
 }
