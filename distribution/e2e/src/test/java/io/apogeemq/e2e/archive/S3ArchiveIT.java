@@ -144,10 +144,13 @@ class S3ArchiveIT {
         assertEquals(sent, dump(place));
 
         group.admin("deleteTopic", "-c", "Cluster", "-t", TOPIC);
-        until(() -> status(b.address()).topics().isEmpty());
+        until(() -> status(b.address()).topics().stream().allMatch(it -> it.objects() == 0));
+        // The hanging upload may have arrived after all. Its topic stays listed until it is removed.
         status(b.address())
                 .foreign()
                 .forEach(it -> group.admin("archiveRemove", "-b", b.address(), "-f", it.folder()));
+        until(() -> status(b.address()).topics().isEmpty());
+        until(() -> status(b.address()).removals().isEmpty());
         assertEquals(List.of(), dump(place));
     }
 
