@@ -145,7 +145,8 @@ class S3ArchiveIT {
 
         group.admin("deleteTopic", "-c", "Cluster", "-t", TOPIC);
         until(() -> status(b.address()).topics().stream().allMatch(it -> it.objects() == 0));
-        // The hanging upload may have arrived after all. Its topic stays listed until it is removed.
+        // The hanging upload may have arrived after all. Its topic stays listed until it is
+        // removed.
         status(b.address())
                 .foreign()
                 .forEach(it -> group.admin("archiveRemove", "-b", b.address(), "-f", it.folder()));
