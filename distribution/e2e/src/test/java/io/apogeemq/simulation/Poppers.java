@@ -61,6 +61,7 @@ final class Poppers {
     private final Map<String, Integer> repeats = new TreeMap<>();
     private final Map<String, Long> leasedUntil = new HashMap<>(); // by line
     private final Map<String, Long> newestOfKey = new HashMap<>(); // queue offsets
+    private boolean isMended;
 
     Poppers(Timeline time, Network network, Promises promises, Order order) {
         this.time = time;
@@ -104,6 +105,11 @@ final class Poppers {
     /** Messages of one line must not overtake each other. */
     private String lineOf(String name) {
         return order == Order.KEY ? Producers.keyOf(name) : "";
+    }
+
+    /** From now on the members drop nothing. Each drop stalls an orderly group, whatever the broker does. */
+    void mend() {
+        isMended = true;
     }
 
     /** What the group has yet to process; an empty text if nothing. */
@@ -220,7 +226,7 @@ final class Poppers {
 
     private void work(Caller member, BrokerHost broker, List<PoppedMessage> popped) {
         for (PoppedMessage message : popped) {
-            if (time.oneIn(30)) {
+            if (time.oneIn(30) && !isMended) {
                 if (time.oneIn(2)) {
                     var back =
                             ChangeInvisibleTimeRequestHeader.givingBack(

@@ -160,6 +160,7 @@ final class Scenario {
         }
         producers.stop();
         administrator.stop();
+        poppers.forEach(Poppers::mend);
         poppers.forEach(this::awaitAllPopped);
         await(this::difference);
         await(administrator::difference);
