@@ -12,8 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each Chinese page has the commands and code of the English page to which it links. */
+/** The Chinese texts have the commands and code of the English ones, and one word for each term. */
 class ChinesePagesTest {
     private static final Pattern ORIGINAL = Pattern.compile("\\[English]\\(([^)]+)\\)");
 
@@ -21,18 +23,41 @@ class ChinesePagesTest {
     private static final Pattern CODE =
             Pattern.compile("```.*?```|`(bin/|mqadmin )[^`]+`", Pattern.DOTALL);
 
+    /** We write 消费者组, 副本集, Controller, 主题, 主节点 and 从节点. A resource, as in Topic:orders, is no term. */
+    private static final Pattern SYNONYM =
+            Pattern.compile("消费组|副本组|控制器|\\p{IsHan} (Topic|Master|Slave)(?![A-Za-z:])");
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "../docs/zh",
+                "admin/src/main/resources/io/apogeemq/admin/finding",
+                "console/src/main/resources/io/apogeemq/console/texts"
+            })
+    void useOneWordForEachTerm(String folder) throws IOException {
+        for (Path file : filesIn(folder)) {
+            List<String> lines = Files.readAllLines(file);
+            assertEquals(
+                    List.of(),
+                    lines.stream().filter(SYNONYM.asPredicate()).toList(),
+                    file.toString());
+        }
+    }
+
     @Test
     void haveTheCommandsAndCodeOfTheEnglishOnes() throws IOException {
-        List<Path> pages;
-        try (Stream<Path> files = Files.list(Path.of("../docs/zh"))) {
-            pages = files.toList();
-        }
-
-        assertFalse(pages.isEmpty());
-        for (Path page : pages) {
+        for (Path page : filesIn("../docs/zh")) {
             Matcher link = ORIGINAL.matcher(Files.readString(page));
             Path english = page.resolveSibling(link.results().findFirst().orElseThrow().group(1));
             assertEquals(code(english), code(page), page.toString());
+        }
+    }
+
+    private static List<Path> filesIn(String folder) throws IOException {
+        try (Stream<Path> listed = Files.list(Path.of(folder))) {
+            List<Path> files = listed.toList();
+            assertFalse(files.isEmpty(), folder);
+            return files;
         }
     }
 
