@@ -305,7 +305,7 @@
                 <version>2.50.0</version>
             </dependency>
             <dependency>
-                <!-- Else the tests' libraries choose the version in the notices, and Guava that in the archive. -->
+                <!-- Else the tests' libraries choose the version in the notices, and Guava that in the distribution. -->
                 <groupId>org.jspecify</groupId>
                 <artifactId>jspecify</artifactId>
                 <version>1.0.1</version>
@@ -391,7 +391,7 @@
                     <version>3.4.2</version>
                     <configuration>
                         <archive>
-                            <!-- The release archive compresses all classes together, which is smaller. -->
+                            <!-- The distribution compresses all classes together, which is smaller. -->
                             <compress>false</compress>
                         </archive>
                     </configuration>

@@ -12,7 +12,7 @@
 
     <artifactId>apogeemq-distribution</artifactId>
     <name>ApogeeMQ distribution</name>
-    <description>All modules together: the archive, and the programs that start the console</description>
+    <description>All modules together: the distribution, and the programs that start the console</description>
 
     <properties>
         <test.jar.skip>false</test.jar.skip>
@@ -151,7 +151,7 @@
 
     <profiles>
         <profile>
-            <!-- What the archive has beside the programs. bin/quickstart builds without it. -->
+            <!-- What the distribution has beside the programs. bin/quickstart builds without it. -->
             <id>archive</id>
             <activation>
                 <property>
@@ -162,7 +162,7 @@
                 <assembled>archive</assembled>
             </properties>
             <dependencies>
-                <!-- The archive has their jars in its Maven repository; these only have Maven build them first. -->
+                <!-- The distribution has their jars in its Maven repository; these only have Maven build them first. -->
                 <dependency>
                     <groupId>io.apogeemq</groupId>
                     <artifactId>apogeemq-client-shaded</artifactId>
@@ -193,7 +193,7 @@
             <build>
                 <plugins>
                     <plugin>
-                        <!-- The archive's notices and SBOM. A library with a licence that is not listed fails the build. -->
+                        <!-- The distribution's notices and SBOM. A library with a licence that is not listed fails the build. -->
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>license-maven-plugin</artifactId>
                         <version>2.7.0</version>

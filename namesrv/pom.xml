@@ -37,7 +37,7 @@
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
         </dependency>
-        <!-- The controller's Raft. In the archive these jars have a folder of their own, lib/controller. -->
+        <!-- The controller's Raft. In the distribution these jars have a folder of their own, lib/controller. -->
         <dependency>
             <groupId>org.apache.ratis</groupId>
             <artifactId>ratis-server</artifactId>
