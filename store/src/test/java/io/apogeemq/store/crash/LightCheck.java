@@ -42,9 +42,8 @@ final class LightCheck {
         for (int i = 0; i < names.size(); i++) {
             var entries = queues.computeIfAbsent(names.get(i), name -> new TreeMap<>());
             long offset = Long.parseLong(offsets.get(i));
-            if (entries.ceilingKey(offset) != null) {
-                entries.clear(); // a power cut has taken the record of a deletion
-            }
+            // An offset comes again if a power cut has taken a deletion. Those below it stay.
+            entries.tailMap(offset).clear();
             entries.put(offset, stored.physicalOffset());
         }
     }
