@@ -33,6 +33,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -177,6 +178,20 @@ class PackedQueueTest {
 
         assertNull(afterReadAhead.get());
         assertEquals(1, store.stats().badEntries());
+    }
+
+    @Test
+    void restoresNoDamagedUnitOfADeletedTopic() throws IOException {
+        fill(10);
+        store.deleteTopicBelow("p", records.get(5).physicalOffset()).join();
+        store.close();
+        byte[] units = Files.readAllBytes(unitFile(0));
+        Arrays.fill(units, 3 * UNIT_BYTES, 5 * UNIT_BYTES, (byte) 0);
+        Files.write(unitFile(0), units);
+        open();
+
+        assertEquals(records.get(5).queueOffset(), store.minOffset("p", 0));
+        requireAllFrom(records.get(5).queueOffset());
     }
 
     @Test

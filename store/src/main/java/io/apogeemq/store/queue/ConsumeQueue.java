@@ -591,10 +591,15 @@ public sealed class ConsumeQueue permits BatchQueue {
     /**
      * The registry entry of the queue for a log that ends at this physical offset, below which all
      * entries are on disk.
+     *
+     * @param deletedBelow the records below are left out, or a start would restore their entries
      */
-    public QueueRegistry.Queue registeredBelow(long physicalOffset) throws IOException {
+    QueueRegistry.Queue registeredBelow(long physicalOffset, long deletedBelow) throws IOException {
         long min = minOffset;
         long end = maxOffset;
+        if (deletedBelow > 0 && firstPhysicalOffset(min) < deletedBelow) {
+            min = firstKept(deletedBelow, min, end);
+        }
         long last = lastPhysicalOffset();
         if (last >= physicalOffset) {
             end = firstKept(physicalOffset, min, end);

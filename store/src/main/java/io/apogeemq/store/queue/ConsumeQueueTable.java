@@ -190,7 +190,7 @@ public final class ConsumeQueueTable implements DerivedStore {
                     queue.readOne(queue.maxOffset() - 1, last);
                 }
                 if (last.count() > 0 && last.physicalOffset(0) >= physicalOffset) {
-                    queue.beginAt(physicalOffset);
+                    dropBelow(queue, physicalOffset);
                     hasNewer = true;
                 } else {
                     deleted.add(queue);
@@ -206,6 +206,18 @@ public final class ConsumeQueueTable implements DerivedStore {
             topics.computeIfPresent(topic, (name, all) -> without(all, queue));
             delete(queue);
         }
+    }
+
+    /** A damaged entry counts as kept. Reading restores it, which shows whether it is. */
+    private static void dropBelow(ConsumeQueue queue, long physicalOffset) throws IOException {
+        EntryBuffer entry = new EntryBuffer(1);
+        queue.beginAt(physicalOffset);
+        long first;
+        do {
+            first = queue.firstKnown();
+            queue.readOne(first, entry);
+            queue.beginAt(physicalOffset);
+        } while (queue.firstKnown() > first);
     }
 
     private static ConsumeQueue[] without(ConsumeQueue[] queues, ConsumeQueue queue) {
@@ -372,7 +384,8 @@ public final class ConsumeQueueTable implements DerivedStore {
         for (ConsumeQueue[] queues : topics.values()) {
             for (ConsumeQueue queue : queues) {
                 if (queue != null && !isDeleted(queue)) {
-                    all.add(queue.registeredBelow(physicalOffset));
+                    long deletedBelow = deletedTopics.below(queue.topic());
+                    all.add(queue.registeredBelow(physicalOffset, deletedBelow));
                 }
             }
         }

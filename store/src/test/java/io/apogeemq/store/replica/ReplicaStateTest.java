@@ -10,8 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.closed.ClosedStore;
+import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.queue.ConsumeQueueEntry;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +48,53 @@ class ReplicaStateTest {
             isDeleted(killed);
             assertEquals(2, append(killed, "t", 0, "newer").queueOffset());
             assertEquals(1, append(killed, "t", 1, "newer").queueOffset());
+        }
+    }
+
+    /** The list of queues is older than the first message of the new topic, which a power cut then takes. */
+    @Test
+    void keepsADeletionWhenTheLogLosesTheNewerMessages() throws IOException {
+        try (MessageStore store = open(config(root.resolve("store")))) {
+            append(store, "t", 0, "listed");
+        }
+        long end;
+        try (MessageStore store = open(config(root.resolve("store")))) {
+            append(store, "t", 0, "old");
+            long below = append(store, "other", 0, "kept").physicalOffset();
+            end = append(store, "t", 0, "new").physicalOffset();
+            awaitDispatched(store);
+            store.deleteTopicBelow("t", below).orTimeout(20, TimeUnit.SECONDS).join();
+            copyTree(root.resolve("store"), root.resolve("cut"));
+        }
+        new ClosedStore(config(root.resolve("cut")), StoreFiles.onDisk()).truncate(end);
+
+        try (MessageStore cut = open(config(root.resolve("cut")))) {
+            assertFalse(cut.hasQueue("t", 0));
+            assertEquals(2, append(cut, "t", 0, "newer").queueOffset());
+        }
+    }
+
+    /** The file of a queue with newer messages still has the entries of the deleted ones. */
+    @Test
+    void restoresNoDamagedEntryOfADeletedMessage() throws IOException {
+        long below;
+        try (MessageStore store = open(config(root.resolve("store")))) {
+            for (int i = 0; i < 5; i++) {
+                append(store, "t", 0, "old");
+            }
+            below = append(store, "t", 0, "new").physicalOffset();
+        }
+        try (MessageStore store = open(config(root.resolve("store")))) {
+            store.deleteTopicBelow("t", below).orTimeout(20, TimeUnit.SECONDS).join();
+            copyTree(root.resolve("store"), root.resolve("killed"));
+        }
+        Path file = root.resolve("killed/consumequeue/t/0/00000000000000000000");
+        byte[] entries = Files.readAllBytes(file);
+        Arrays.fill(entries, 3 * ConsumeQueueEntry.BYTES, 5 * ConsumeQueueEntry.BYTES, (byte) 0);
+        Files.write(file, entries);
+
+        try (MessageStore store = open(config(root.resolve("killed")))) {
+            assertEquals(List.of("new"), bodies(store, "t", 0, store.minOffset("t", 0)));
         }
     }
 
