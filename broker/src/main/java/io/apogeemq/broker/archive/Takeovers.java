@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * both sites reach. So the new master leaves a marker there, named after the log offset of its promotion. A master
  * whose log lacks that promotion neither writes nor deletes.
  *
- * <p>Threads: safe for any but the io threads.
+ * <p>Threads: safe for any but the io threads. Its monitor ensures that a site's marker is written once.
  */
 final class Takeovers {
 

@@ -54,6 +54,8 @@ public final class TransactionAdmin {
     private final MessageCopier copier;
     private final MessageStore store;
     private final AckPolicy ackPolicy;
+
+    /** So that a given-up transaction is resumed once. */
     private final ReentrantLock resumeLock = new ReentrantLock(); // admin threads wait for the disk
 
     TransactionAdmin(

@@ -643,7 +643,7 @@ public final class RequestCode {
     /**
      * Admin tool to master: end and checksum of the last record before an offset.
      *
-     * <p>Fields: the same. Answer: end and checksum of the last record up to {@code to}.
+     * <p>Fields: {@code session}, {@code from}, {@code to}. Answer: end and checksum of the last record up to {@code to}.
      */
     public static final int MARK_BACKUP_LOG = 30_033;
 

@@ -73,7 +73,7 @@ public final class TimerStore implements AutoCloseable {
     private boolean isWheelFileOutdated; // as a whole
     private long oldestUnit; // that waited when the last but one flush was prepared
 
-    private final ReentrantLock flushing = new ReentrantLock();
+    private final ReentrantLock flushing = new ReentrantLock(); // for writing the timer files
     private volatile Flush prepared; // null: the last one is on disk
     private volatile boolean hasFlushFailed; // written by: checkpoint
 
