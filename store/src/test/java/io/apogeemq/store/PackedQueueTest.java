@@ -28,9 +28,11 @@ import io.apogeemq.store.read.TagMatches;
 import io.apogeemq.store.read.TimeBoundary;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,6 +46,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The queue of a packed topic is derived from the log, like any other. Message n has the body n. */
 class PackedQueueTest {
@@ -192,6 +196,25 @@ class PackedQueueTest {
 
         assertEquals(records.get(5).queueOffset(), store.minOffset("p", 0));
         requireAllFrom(records.get(5).queueOffset());
+    }
+
+    /** The log still has the records of the deleted topic, before those of the damaged units. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoresTheFirstUnitsOfATopicThatWasCreatedAgain(boolean restarts) throws IOException {
+        long first = fill(5);
+        store.deleteTopic("p").join();
+        fill(5);
+        reopen();
+        try (FileChannel units = FileChannel.open(unitFile(0), StandardOpenOption.WRITE)) {
+            units.write(ByteBuffer.allocate(2 * UNIT_BYTES));
+        }
+        if (restarts) {
+            reopen();
+        }
+
+        assertEquals(first, store.minOffset("p", 0));
+        requireAllFrom(first);
     }
 
     @Test

@@ -215,6 +215,10 @@ public final class ConsumeQueueTable implements DerivedStore {
         long first;
         do {
             first = queue.firstKnown();
+            queue.readStored(first, 1, entry);
+            if (!queue.isPacked() && entry.recordBytes(0) == ConsumeQueueEntry.NO_MESSAGE) {
+                return; // a gap, for which each start would search the log in vain
+            }
             queue.readOne(first, entry);
             queue.beginAt(physicalOffset);
         } while (queue.firstKnown() > first);

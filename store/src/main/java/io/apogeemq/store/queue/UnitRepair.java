@@ -176,7 +176,7 @@ final class UnitRepair {
         boolean proceed(LogReplay replay) throws IOException {
             long places = range.to - range.from;
             for (long pause = at + BYTES_PER_CALL;
-                    at <= newest && (found.size() < places || hasGap());
+                    at <= newest && (found.size() < places || before == null || hasGap());
                     at = replay.next()) {
                 if (at >= pause) {
                     return false;
@@ -186,6 +186,9 @@ final class UnitRepair {
                                 != RecordPlaces.NONE) {
                     BatchUnit unit = BatchUnit.of(replay.record());
                     if (found.size() < places) {
+                        found.add(unit);
+                    } else if (before == null) { // the earlier ones are of a deleted topic
+                        found.remove(0);
                         found.add(unit);
                     } else if (unit.base() >= placedBelow() && unit.end() <= endOffset) {
                         keep(unit);
@@ -197,7 +200,7 @@ final class UnitRepair {
         }
 
         private boolean hasGap() {
-            return before != null && placedBelow() < endOffset;
+            return placedBelow() < endOffset;
         }
 
         private long placedBelow() {
