@@ -116,9 +116,14 @@ final class DamageCampaign {
     /** Damages derived files of a copy: nothing may be lost. */
     void playDerived(SplittableRandom random) throws IOException {
         SimulatedDisk copy = disk.afterKill(1);
-        List<String> damages = new DerivedDamage(copy, earlier, layout, random).play();
+        DerivedDamage damage = new DerivedDamage(copy, earlier, layout, random);
+        List<String> damages = damage.play();
+        StoreModel appended = model.copy();
+        if (damage.hidesASwap()) {
+            appended.letExpiredQueuesGrow();
+        }
         try {
-            losesNothing(copy, random);
+            losesNothing(copy, appended, random);
         } catch (RuntimeException | AssertionError | IOException e) {
             throw new Broken(e.getMessage() + "\n  after " + damages, e);
         } finally {
@@ -127,8 +132,8 @@ final class DamageCampaign {
     }
 
     /** Reads at once and when the index has caught up; then messages are added, and it starts again. */
-    private void losesNothing(SimulatedDisk copy, SplittableRandom random) throws IOException {
-        StoreModel appended = model.copy();
+    private void losesNothing(SimulatedDisk copy, StoreModel appended, SplittableRandom random)
+            throws IOException {
         CrashScenario.Running running = open(copy);
         hasAll(running, appended);
         running.loops().takeTurns(random);

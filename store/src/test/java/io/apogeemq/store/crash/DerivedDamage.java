@@ -64,6 +64,18 @@ final class DerivedDamage {
         return done;
     }
 
+    /** Whether the store has lost the lengths of its queues, and a queue has got the file of another. */
+    boolean hidesASwap() {
+        return hasHit("", layout.checkpointFile(), layout.queuesFile())
+                && hasHit(Kind.SWAPPED.name(), layout.consumeQueueDir());
+    }
+
+    private boolean hasHit(String kind, Path... paths) {
+        return done.stream()
+                .filter(what -> what.startsWith(kind))
+                .anyMatch(what -> Arrays.stream(paths).anyMatch(it -> what.contains(" " + it)));
+    }
+
     private List<Path> smallFiles() {
         Path queues = layout.queuesFile();
         return List.of(

@@ -1,6 +1,7 @@
 package io.apogeemq.store.crash;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -101,6 +102,16 @@ final class StoreModel {
     /** What a queue may end at though none of its messages is known any more. */
     long longest(QueueName queue) {
         return longest.getOrDefault(queue, 0L);
+    }
+
+    /** The log can't tell that a queue without messages has got the file of a longer one. */
+    void letExpiredQueuesGrow() {
+        long most = Collections.max(longest.values());
+        for (QueueName queue : queueNames()) {
+            if (queueOf(queue).values().stream().allMatch(this::isExpired)) {
+                longest.put(queue, most);
+            }
+        }
     }
 
     void saw(long physicalOffset) {
