@@ -76,6 +76,22 @@ class ApplyTest {
     }
 
     @Test
+    void givesAnUnusedTopicItsConsumeModesOnAFurtherSet() throws IOException {
+        cluster.done(
+                apply(
+                        """
+                topics: {spread: {replicaSets: 1}}
+                groups: {popping: {consumeModes: {spread: POP}}}
+                """));
+
+        cluster.done(apply("topics: {spread: }"));
+
+        assertEquals(List.of(8, 8), queues("spread"));
+        cluster.assertPrints(
+                "nothing to change", apply("groups: {popping: {consumeModes: {spread: POP}}}"));
+    }
+
+    @Test
     void namesEveryMistakeBeforeItChangesAnything() throws IOException {
         cluster.done(apply("topics: {plain: }"));
         CommandLineRun run =

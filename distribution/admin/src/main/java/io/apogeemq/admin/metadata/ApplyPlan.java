@@ -34,6 +34,7 @@ final class ApplyPlan {
         file.topics().forEach(it -> new TopicPlan(it, sets, tables).decide(this::isUnused));
         file.groups().forEach(this::plan);
         file.modes().forEach(tables::plan);
+        tables.letSettingsFollowTopics(file.modes());
         for (ReplicaSet set : sets) {
             var plan = new UserPlan(admin.users(), set.address(), file.users(), signer);
             plan.notes().forEach(tables::note);

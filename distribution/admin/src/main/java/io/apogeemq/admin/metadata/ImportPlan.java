@@ -6,6 +6,7 @@ import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -227,6 +228,32 @@ final class ImportPlan {
         if (masters.isEmpty()) {
             decline("the " + setting.name() + " is left out: no broker has that topic");
         }
+        put(masters, setting);
+    }
+
+    /** A master that gets a topic also gets its settings from the other masters, unless they are declared anew. */
+    void letSettingsFollowTopics(List<Setting> declared) {
+        Set<String> names = new HashSet<>();
+        declared.forEach(it -> names.add(it.name()));
+        for (Metadata here : present.values()) {
+            for (Setting setting : here.settings().orElse(List.of())) {
+                if (!setting.isOfWholeGroup()
+                        && here.topics().containsKey(setting.topic())
+                        && names.add(setting.name())) {
+                    put(mastersThatGet(setting.topic()), setting);
+                }
+            }
+        }
+    }
+
+    private List<String> mastersThatGet(String topic) {
+        return present.keySet().stream()
+                .filter(it -> topics.get(it).containsKey(topic))
+                .filter(it -> !present.get(it).topics().containsKey(topic))
+                .toList();
+    }
+
+    private void put(List<String> masters, Setting setting) {
         for (String address : masters) {
             Optional<List<Setting>> old = present.get(address).settings();
             if (old.isEmpty()) {
@@ -244,7 +271,7 @@ final class ImportPlan {
                                 address,
                                 "update",
                                 isOfGroup ? "group" : "topic",
-                                isOfGroup ? setting.group() : topic,
+                                isOfGroup ? setting.group() : setting.topic(),
                                 setting.name() + ": " + setting.value()));
             }
         }
