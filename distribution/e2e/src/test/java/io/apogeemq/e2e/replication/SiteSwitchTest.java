@@ -339,7 +339,7 @@ class SiteSwitchTest extends TwoSites {
         west.admin("standbyPromote", "-b", b.address());
         until(west::isRouteWritable);
         send(west, 5);
-        assertEquals(10, west.messages(b, "Orders", QUEUES));
+        until(() -> west.messages(b, "Orders", QUEUES) == 10);
         until(() -> west.messages(slave, "Orders", QUEUES) == 10);
     }
 }

@@ -148,7 +148,7 @@ class StandbySiteTest extends TwoSites {
             for (int i = 0; i < 120; i++) { // more than the buffers of the link hold
                 producer.send(Message.builder("Large").body(noise()).build());
             }
-            assertEquals(120, east.messages(a, "Large", QUEUES));
+            until(() -> east.messages(a, "Large", QUEUES) == 120);
             assertEquals(1, east.status(a).inSyncReplicas());
         } finally {
             stalled.complete(null);
