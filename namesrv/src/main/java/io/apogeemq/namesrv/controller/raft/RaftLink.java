@@ -218,20 +218,27 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                     request.getServerRequest().getReplyId().toStringUtf8(),
                     request.getLeaderTerm(),
                     sentNanos);
-            startOverIfEmptied(reply);
+            correctMatchIndex(reply, request.getLeaderCommit());
         }
         return reply;
     }
 
-    /** Ratis trusts what a follower once had, so it would send an emptied one nothing until the next command. */
-    private void startOverIfEmptied(AppendEntriesReplyProto reply) {
+    /**
+     * Ratis learns what a follower has only from answers to new entries, and an idle group has none. So it would send an
+     * emptied follower nothing, and would wait forever for a new member whose answer was lost.
+     */
+    private void correctMatchIndex(AppendEntriesReplyProto reply, long leaderCommit) {
         FollowerInfo follower =
                 followers.get(RaftPeerId.valueOf(reply.getServerReply().getReplyId()));
-        if (reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY
-                && reply.getNextIndex() == RaftLog.LEAST_VALID_LOG_INDEX
-                && follower != null) {
-            follower.setSnapshotIndex(
-                    RaftLog.INVALID_LOG_INDEX); // the only way to lower its match index
+        if (follower == null) {
+            return;
+        }
+        if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+            // Both have committed these entries, so this commits no further one.
+            follower.updateMatchIndex(Math.min(reply.getFollowerCommit(), leaderCommit));
+        } else if (reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY
+                && reply.getNextIndex() == RaftLog.LEAST_VALID_LOG_INDEX) {
+            follower.setSnapshotIndex(RaftLog.INVALID_LOG_INDEX); // the only way to lower it
         }
     }
 

@@ -5,15 +5,21 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.model.Command;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.namesrv.controller.model.Decision;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.EventLoops;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A member of a Raft group with its own port, client and threads. */
 final class RaftMember implements AutoCloseable {
@@ -22,6 +28,7 @@ final class RaftMember implements AutoCloseable {
     private final RemotingClient client;
     private final RemotingServer server;
     private volatile CompletableFuture<Void> release = CompletableFuture.completedFuture(null);
+    private final AtomicInteger answersToLoss = new AtomicInteger();
     final RaftNode node;
 
     RaftMember(RaftConfig config) {
@@ -29,7 +36,7 @@ final class RaftMember implements AutoCloseable {
                 new RemotingClient(
                         ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE);
         try {
-            node = new RaftNode(config, client);
+            node = new RaftNode(config, new LossyCaller());
         } catch (MqException e) {
             closeThreads();
             throw e;
@@ -68,6 +75,40 @@ final class RaftMember implements AutoCloseable {
     CompletableFuture<Void> holdDecisions() {
         release = new CompletableFuture<>();
         return release;
+    }
+
+    /** The call with this number from now on, counted from 1, arrives. But its answer is lost. */
+    void loseAnswer(int number) {
+        answersToLoss.set(number);
+    }
+
+    private final class LossyCaller implements Caller {
+        @Override
+        public CompletableFuture<RemotingCommand> call(
+                String address, RemotingCommand request, Duration timeout) {
+            boolean isLost =
+                    request.code() == RequestCode.RAFT_MESSAGE
+                            && answersToLoss.decrementAndGet() == 0;
+            return client.call(address, request, timeout)
+                    .thenApply(
+                            response -> {
+                                if (isLost) {
+                                    response.release();
+                                    throw new CompletionException(new TimeoutException("lost"));
+                                }
+                                return response;
+                            });
+        }
+
+        @Override
+        public void oneway(String address, RemotingCommand request) {
+            client.oneway(address, request);
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
     }
 
     @Override

@@ -12,6 +12,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members are added to a group and removed from it. */
 class RaftMembersTest extends RaftGroupFixture {
@@ -31,9 +33,7 @@ class RaftMembersTest extends RaftGroupFixture {
         assertFails("choose another id", first.addMember("n0", peers.get("n2")));
 
         for (String id : List.of("n1", "n2")) {
-            await().atMost(LONG)
-                    .ignoreException(ExecutionException.class)
-                    .untilAsserted(() -> leader().node.addMember(id, peers.get(id)).get());
+            add(id);
         }
         awaitVoters();
         stop("n0");
@@ -55,6 +55,33 @@ class RaftMembersTest extends RaftGroupFixture {
         RaftNode last = leader().node;
         stop(last.equals(running.get("n1").node) ? "n2" : "n1");
         assertFails("not the leader", last.confirmedState());
+    }
+
+    /** No command follows, whose answer would tell the leader how far the new member is. */
+    @ParameterizedTest
+    @CsvSource({"false,1", "false,2", "false,3", "true,1", "true,2", "true,3"})
+    void anIdleGroupAddsAMemberWhoseAnswerIsLost(boolean hasSnapshot, int lostAnswer) {
+        if (hasSnapshot) {
+            stoppedSingleMember();
+        } else {
+            choosePorts(1);
+        }
+        start("n0");
+        commit("b");
+        peers.put("n1", "127.0.0.1:" + TestPorts.next());
+        start("n1");
+        leader().loseAnswer(lostAnswer);
+
+        add("n1");
+
+        awaitVoters();
+        assertEquals(peers, leader().node.members());
+    }
+
+    private void add(String id) {
+        await().atMost(LONG)
+                .ignoreException(ExecutionException.class)
+                .untilAsserted(() -> leader().node.addMember(id, peers.get(id)).get());
     }
 
     @Test
