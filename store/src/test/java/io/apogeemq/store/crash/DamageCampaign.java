@@ -119,9 +119,7 @@ final class DamageCampaign {
         DerivedDamage damage = new DerivedDamage(copy, earlier, layout, random);
         List<String> damages = damage.play();
         StoreModel appended = model.copy();
-        if (damage.hidesASwap()) {
-            appended.letExpiredQueuesGrow();
-        }
+        appended.letExpiredQueuesGrow(damage::hidesASwapOf);
         try {
             losesNothing(copy, appended, random);
         } catch (RuntimeException | AssertionError | IOException e) {

@@ -5,7 +5,9 @@ import io.apogeemq.store.queue.ConsumeQueueEntry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
@@ -31,6 +33,8 @@ final class DerivedDamage {
     private final StoreLayout layout;
     private final SplittableRandom random;
     private final List<String> done = new ArrayList<>();
+    private final Set<Path> hit = new HashSet<>();
+    private final Set<Path> swappedFolders = new HashSet<>();
 
     /**
      * @param earlier what the disk was some time before
@@ -64,16 +68,10 @@ final class DerivedDamage {
         return done;
     }
 
-    /** Whether the store has lost the lengths of its queues, and a queue has got the file of another. */
-    boolean hidesASwap() {
-        return hasHit("", layout.checkpointFile(), layout.queuesFile())
-                && hasHit(Kind.SWAPPED.name(), layout.consumeQueueDir());
-    }
-
-    private boolean hasHit(String kind, Path... paths) {
-        return done.stream()
-                .filter(what -> what.startsWith(kind))
-                .anyMatch(what -> Arrays.stream(paths).anyMatch(it -> what.contains(" " + it)));
+    /** Whether this queue has got the file of another, and the list that has its length was hit too. */
+    boolean hidesASwapOf(StoreModel.QueueName queue) {
+        return hit.contains(layout.queuesFile())
+                && swappedFolders.contains(layout.consumeQueueDir(queue.topic(), queue.queueId()));
     }
 
     private List<Path> smallFiles() {
@@ -108,6 +106,10 @@ final class DerivedDamage {
                 put(file, disk.bytesOf(other));
                 put(other, content);
                 what += " with " + other;
+                hit.add(other);
+                if (!file.getParent().equals(other.getParent())) {
+                    swappedFolders.addAll(List.of(file.getParent(), other.getParent()));
+                }
             }
             case OLDER -> {
                 if (earlier.exists(file)) {
@@ -119,6 +121,7 @@ final class DerivedDamage {
             }
             case DELETED -> disk.remove(file);
         }
+        hit.add(file);
         done.add(what);
     }
 

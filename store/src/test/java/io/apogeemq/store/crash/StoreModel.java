@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * What a store has to remember: every message that was appended, how much of the log was promised,
@@ -105,11 +106,11 @@ final class StoreModel {
     }
 
     /** The log can't tell that a queue without messages has got the file of a longer one. */
-    void letExpiredQueuesGrow() {
-        long most = Collections.max(longest.values());
+    void letExpiredQueuesGrow(Predicate<QueueName> isSwapped) {
         for (QueueName queue : queueNames()) {
-            if (queueOf(queue).values().stream().allMatch(this::isExpired)) {
-                longest.put(queue, most);
+            if (isSwapped.test(queue)
+                    && queueOf(queue).values().stream().allMatch(this::isExpired)) {
+                longest.put(queue, Collections.max(longest.values()));
             }
         }
     }
