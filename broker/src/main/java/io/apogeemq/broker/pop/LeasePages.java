@@ -1,5 +1,6 @@
 package io.apogeemq.broker.pop;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -24,7 +25,7 @@ final class LeasePages {
 
     private static final byte[] REMOVED = {};
 
-    private final SortedSet<Long> changed = new TreeSet<>();
+    private SortedSet<Long> changed = Collections.emptySortedSet(); // an idle queue pays for no set
 
     /** What the pages of these leases take in the table, at most. */
     static long bytes(Leases leases, long next) {
@@ -33,10 +34,13 @@ final class LeasePages {
     }
 
     void note(long offset) {
-        changed.add(offset / OFFSETS);
+        notePage(offset / OFFSETS);
     }
 
     void notePage(long number) {
+        if (changed.isEmpty()) {
+            changed = new TreeSet<>();
+        }
         changed.add(number);
     }
 
@@ -48,7 +52,7 @@ final class LeasePages {
 
     /** Has pages written once more, as they are then. */
     void noteAgain(Map<Long, byte[]> pages) {
-        changed.addAll(pages.keySet());
+        pages.keySet().forEach(this::notePage);
     }
 
     /** The same after a failure, which may go on for long. */
@@ -58,7 +62,7 @@ final class LeasePages {
                     if (bytes.length > 0
                             || page >= Shelf.FIRST_PAGE
                             || changed.size() < MAX_UNRECORDED) {
-                        changed.add(page);
+                        notePage(page);
                     }
                 });
     }
@@ -76,7 +80,7 @@ final class LeasePages {
             boolean isUsed = isByKey && leases.write(out, page * OFFSETS, (page + 1) * OFFSETS) > 0;
             pages.put(page, isUsed ? out.toBytes() : REMOVED);
         }
-        changed.clear();
+        changed = Collections.emptySortedSet();
         return pages;
     }
 }

@@ -94,9 +94,14 @@ final class Leases {
     private static final int ATTEMPTS = 3;
     private static final int NUMBERS = 4;
 
-    private long[] numbers = {};
-    private Grant[] grants = {};
-    private State[] states = {}; // null: a gap
+    // Most queues are idle, and share these.
+    private static final long[] NO_NUMBERS = {};
+    private static final Grant[] NO_GRANTS = {};
+    private static final State[] NO_STATES = {};
+
+    private long[] numbers = NO_NUMBERS;
+    private Grant[] grants = NO_GRANTS;
+    private State[] states = NO_STATES; // null: a gap
     private final int[] counts = new int[STATES.length];
     private int head;
     private int tail;
@@ -243,9 +248,9 @@ final class Leases {
     /** Frees the memory of leases that have left. */
     void shrink() {
         if (size == 0) {
-            numbers = new long[0];
-            grants = new Grant[0];
-            states = new State[0];
+            numbers = NO_NUMBERS;
+            grants = NO_GRANTS;
+            states = NO_STATES;
         } else {
             closeGaps(0);
         }

@@ -11,10 +11,12 @@ import java.util.Arrays;
  */
 final class OrderlyAttempts {
     private static final long NONE = -1;
+    private static final long[] NO_OFFSETS = {};
+    private static final int[] NO_ATTEMPTS = {};
 
     // of the last answer
-    private long[] offsets = {};
-    private int[] attempts = {};
+    private long[] offsets = NO_OFFSETS;
+    private int[] attempts = NO_ATTEMPTS;
 
     private long failing = NONE;
     private int failures;

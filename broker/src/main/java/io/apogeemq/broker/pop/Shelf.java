@@ -4,6 +4,7 @@ import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
@@ -33,7 +34,8 @@ final class Shelf {
     private static final int GAP_WINDOW = 1 << 20;
 
     private final LeasePages changes;
-    private final NavigableMap<Long, ShelfPage> pages = new TreeMap<>();
+    private NavigableMap<Long, ShelfPage> pages =
+            Collections.emptyNavigableMap(); // most stay empty
 
     // of all pages
     private long first = Long.MAX_VALUE;
@@ -140,7 +142,7 @@ final class Shelf {
 
     /** Does nothing if the page is gone. */
     void change(ShelfPage page, Consumer<ShelfPage> change) {
-        if (!pages.remove(page.number(), page)) {
+        if (pages.isEmpty() || !pages.remove(page.number(), page)) {
             return;
         }
         count(page, -1);
@@ -158,6 +160,9 @@ final class Shelf {
     private void put(ShelfPage page) {
         changes.notePage(page.number());
         if (page.count() > 0) {
+            if (pages.isEmpty()) {
+                pages = new TreeMap<>();
+            }
             pages.put(page.number(), page);
             first = Math.min(first, page.first());
             count(page, 1);
