@@ -206,9 +206,7 @@ class PackedQueueTest {
         store.deleteTopic("p").join();
         fill(5);
         reopen();
-        try (FileChannel units = FileChannel.open(unitFile(0), StandardOpenOption.WRITE)) {
-            units.write(ByteBuffer.allocate(2 * UNIT_BYTES));
-        }
+        zeroTheFirstTwoUnits();
         if (restarts) {
             reopen();
         }
@@ -217,14 +215,39 @@ class PackedQueueTest {
         requireAllFrom(first);
     }
 
+    /** The repaired record has no unit, so the log has more records than the damaged units had. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoresTheFirstUnitsAroundARecordThatWasRepairedLate(boolean isCreatedAgain)
+            throws IOException {
+        long first = 0;
+        if (isCreatedAgain) {
+            first = fill(5);
+            store.deleteTopic("p").join();
+            records.clear();
+        }
+        fill(5);
+        store.close();
+        flipABitOf(records.get(1));
+        StoreFixture.deleteTree(root.resolve("batchconsumequeue"));
+        open();
+        store.close();
+        flipABitOf(records.get(1));
+        open();
+
+        zeroTheFirstTwoUnits();
+
+        requireAllFrom(first);
+        reopen();
+        assertEquals(first, store.minOffset("p", 0));
+        requireAllFrom(first);
+    }
+
     @Test
     void passesADamagedBatchAndNothingElse() throws IOException {
         long end = fill(10);
         store.close();
-        Path log = root.resolve("commitlog").resolve(StoreLayout.segmentName(0));
-        byte[] bytes = Files.readAllBytes(log);
-        bytes[(int) records.get(4).physicalOffset() + 100] ^= 1;
-        Files.write(log, bytes);
+        flipABitOf(records.get(4));
         open();
 
         List<Long> expected =
@@ -337,6 +360,19 @@ class PackedQueueTest {
         store.flush().join();
         clock.advance(Duration.ofHours(1));
         loops.run("checkpoint");
+    }
+
+    private void flipABitOf(AppendOutcome.Appended record) throws IOException {
+        Path log = root.resolve("commitlog").resolve(StoreLayout.segmentName(0));
+        byte[] bytes = Files.readAllBytes(log);
+        bytes[(int) record.physicalOffset() + 100] ^= 1;
+        Files.write(log, bytes);
+    }
+
+    private void zeroTheFirstTwoUnits() throws IOException {
+        try (FileChannel units = FileChannel.open(unitFile(0), StandardOpenOption.WRITE)) {
+            units.write(ByteBuffer.allocate(2 * UNIT_BYTES));
+        }
     }
 
     private Path unitFile(int unit) {

@@ -50,12 +50,13 @@ final class BatchQueue extends ConsumeQueue {
             DirtyQueues dirty,
             Tails tails,
             LogView log,
+            DeletedTopics deletedTopics,
             EntryRepair entries,
             ReentrantLock removal) {
         super(topic, queueId, units.directory(), units.files(), dirty, tails, log, entries);
         this.units = units;
         this.log = log;
-        this.repair = new UnitRepair(topic, queueId, units, log, removal);
+        this.repair = new UnitRepair(topic, queueId, units, log, deletedTopics, removal);
     }
 
     void load(BatchQueueLoader.Found found, boolean isSure) throws IOException {

@@ -303,7 +303,15 @@ public final class ConsumeQueueTable implements DerivedStore {
 
     private BatchQueue batchQueue(String topic, int queueId, UnitFiles units) {
         return new BatchQueue(
-                topic.intern(), queueId, units, dirty, tails, logView, repair, removal);
+                topic.intern(),
+                queueId,
+                units,
+                dirty,
+                tails,
+                logView,
+                deletedTopics,
+                repair,
+                removal);
     }
 
     private ConsumeQueue put(ConsumeQueue queue) {

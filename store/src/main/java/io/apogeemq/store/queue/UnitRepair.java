@@ -42,17 +42,25 @@ final class UnitRepair {
     private final int queueId;
     private final UnitFiles units;
     private final LogView log;
+    private final DeletedTopics deletedTopics;
     private final ReentrantLock removal;
 
     private final NavigableMap<Long, BatchUnit> unplaced = new ConcurrentSkipListMap<>(); // by base
     private volatile Range lost = new Range(0, 0); // the last queue offsets that had no record
     private Run unfinished; // guarded by removal; null if there is none
 
-    UnitRepair(String topic, int queueId, UnitFiles units, LogView log, ReentrantLock removal) {
+    UnitRepair(
+            String topic,
+            int queueId,
+            UnitFiles units,
+            LogView log,
+            DeletedTopics deletedTopics,
+            ReentrantLock removal) {
         this.topic = topic;
         this.queueId = queueId;
         this.units = units;
         this.log = log;
+        this.deletedTopics = deletedTopics;
         this.removal = removal;
     }
 
@@ -176,7 +184,7 @@ final class UnitRepair {
         boolean proceed(LogReplay replay) throws IOException {
             long places = range.to - range.from;
             for (long pause = at + BYTES_PER_CALL;
-                    at <= newest && (found.size() < places || before == null || hasGap());
+                    at <= newest && (found.size() < places || beginsWithDeleted() || hasGap());
                     at = replay.next()) {
                 if (at >= pause) {
                     return false;
@@ -187,7 +195,7 @@ final class UnitRepair {
                     BatchUnit unit = BatchUnit.of(replay.record());
                     if (found.size() < places) {
                         found.add(unit);
-                    } else if (before == null) { // the earlier ones are of a deleted topic
+                    } else if (beginsWithDeleted()) {
                         found.remove(0);
                         found.add(unit);
                     } else if (unit.base() >= placedBelow() && unit.end() <= endOffset) {
@@ -199,8 +207,14 @@ final class UnitRepair {
             return true;
         }
 
+        /** A record of a deleted topic keeps a place only if no later one needs it. */
+        private boolean beginsWithDeleted() {
+            return !found.isEmpty()
+                    && deletedTopics.isDeleted(topic, found.get(0).physicalOffset());
+        }
+
         private boolean hasGap() {
-            return placedBelow() < endOffset;
+            return (before != null || !found.isEmpty()) && placedBelow() < endOffset;
         }
 
         private long placedBelow() {
