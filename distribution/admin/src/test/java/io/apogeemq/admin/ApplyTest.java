@@ -92,6 +92,40 @@ class ApplyTest {
     }
 
     @Test
+    void completesASpreadThatAMissingRightHasStopped() throws IOException {
+        try (var first = new GuardedBroker(folder.resolve("a"));
+                var second =
+                        new GuardedBroker(
+                                "broker-b",
+                                folder.resolve("b"),
+                                "namesrvAddr=" + first.nameServer())) {
+            Deadline.await(
+                    () -> first.done("clusterList").contains(second.address()),
+                    () -> "the NameServer does not know broker-b");
+            Files.writeString(folder.resolve("secret"), "hush-shop");
+            first.done(
+                    apply(
+                            """
+                    topics: {spread: {replicaSets: 1}}
+                    groups: {popping: {consumeModes: {spread: POP}}}
+                    users:
+                      shop:
+                        passwordFile: secret
+                        rules: [{resource: "*", actions: [All]}]
+                    """));
+            String spread = apply("topics: {spread: }");
+            CommandLineRun stopped = first.runAs("shop", "hush-shop", spread);
+            assertTrue(stopped.err().contains("super user"), stopped::toString);
+
+            first.done(spread);
+
+            String rest = first.done(apply("groups: {popping: {consumeModes: {spread: POP}}}"));
+            assertTrue(rest.contains("nothing to change"), rest);
+            assertTrue(second.done("topicList").contains("spread"));
+        }
+    }
+
+    @Test
     void namesEveryMistakeBeforeItChangesAnything() throws IOException {
         cluster.done(apply("topics: {plain: }"));
         CommandLineRun run =

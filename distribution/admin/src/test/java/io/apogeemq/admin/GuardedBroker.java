@@ -22,13 +22,17 @@ final class GuardedBroker implements AutoCloseable {
     private final String address;
 
     GuardedBroker(Path home, String... settings) {
+        this("broker-a", home, settings);
+    }
+
+    GuardedBroker(String name, Path home, String... settings) {
         List<String> words =
                 new ArrayList<>(
                         List.of(
                                 "bindAddress=127.0.0.1",
                                 "brokerIP1=127.0.0.1",
                                 "listenPort=0",
-                                "brokerName=broker-a",
+                                "brokerName=" + name,
                                 "mappedFileSizeCommitLog=16777216",
                                 "authenticationEnabled=true",
                                 "authorizationEnabled=true",
@@ -43,11 +47,11 @@ final class GuardedBroker implements AutoCloseable {
                         BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(),
                         Optional.empty());
         Deadline.await(
-                () -> run("clusterList").out().contains("broker-a"),
+                () -> run("clusterList").out().contains(name),
                 () -> "the NameServer does not know the broker");
         try (AdminClient admin =
                 AdminClient.connect(nameServer(), new Credentials(ROOT, ROOT_SECRET))) {
-            address = admin.cluster().master("broker-a").address();
+            address = admin.cluster().master(name).address();
         }
     }
 

@@ -5,6 +5,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +118,10 @@ final class ApplyPlan {
     }
 
     void applyTo(String address, Consumer<String> warnings) {
+        List<Setting> inherited = tables.inheritedBy(address);
+        if (!inherited.isEmpty()) {
+            admin.growth().putSettings(address, inherited);
+        }
         tables.of(address).applyTo(admin, address);
         users.get(address).apply(warnings);
     }

@@ -34,6 +34,7 @@ final class ImportPlan {
             new HashMap<>(); // by address
     private final Map<String, SortedMap<String, SubscriptionGroupConfig>> groups = new HashMap<>();
     private final Map<String, List<Setting>> settings = new HashMap<>();
+    private final Map<String, List<Setting>> inherited = new HashMap<>();
     private boolean isComplete = true;
 
     /**
@@ -51,6 +52,7 @@ final class ImportPlan {
             topics.put(address, new TreeMap<>());
             groups.put(address, new TreeMap<>());
             settings.put(address, new ArrayList<>());
+            inherited.put(address, new ArrayList<>());
         }
     }
 
@@ -228,7 +230,7 @@ final class ImportPlan {
         if (masters.isEmpty()) {
             decline("the " + setting.name() + " is left out: no broker has that topic");
         }
-        put(masters, setting);
+        put(masters, setting, settings);
     }
 
     /** A master that gets a topic also gets its settings from the other masters, unless they are declared anew. */
@@ -240,10 +242,15 @@ final class ImportPlan {
                 if (!setting.isOfWholeGroup()
                         && here.topics().containsKey(setting.topic())
                         && names.add(setting.name())) {
-                    put(mastersThatGet(setting.topic()), setting);
+                    put(mastersThatGet(setting.topic()), setting, inherited);
                 }
             }
         }
+    }
+
+    /** Send these before the topics: a later run would not repeat them for a topic that exists. */
+    List<Setting> inheritedBy(String address) {
+        return List.copyOf(inherited.get(address));
     }
 
     private List<String> mastersThatGet(String topic) {
@@ -253,7 +260,7 @@ final class ImportPlan {
                 .toList();
     }
 
-    private void put(List<String> masters, Setting setting) {
+    private void put(List<String> masters, Setting setting, Map<String, List<Setting>> byAddress) {
         for (String address : masters) {
             Optional<List<Setting>> old = present.get(address).settings();
             if (old.isEmpty()) {
@@ -264,7 +271,7 @@ final class ImportPlan {
                                 + address
                                 + " is Apache's or of an earlier release");
             } else if (!old.get().contains(setting)) {
-                settings.get(address).add(setting);
+                byAddress.get(address).add(setting);
                 boolean isOfGroup = !setting.group().isEmpty();
                 changes.add(
                         new Change(
