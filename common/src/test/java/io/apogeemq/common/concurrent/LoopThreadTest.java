@@ -1,5 +1,6 @@
 package io.apogeemq.common.concurrent;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,8 +10,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class LoopThreadTest {
+    private final Loops loops;
+
+    LoopThreadTest(boolean sharesThreads) {
+        loops = sharesThreads ? new SharedThreads() : Loops.threads();
+    }
 
     @Test
     void losesNoWakeUp() throws Exception {
@@ -28,7 +38,7 @@ class LoopThreadTest {
                     }
                     return 0;
                 };
-        try (LoopThread thread = new LoopThread("test-loop", turn, e -> {}).start()) {
+        try (Loop thread = loops.loop("test-loop", turn, e -> {}).start()) {
             for (int i = 0; i < count; i++) {
                 published.incrementAndGet();
                 thread.wake();
@@ -47,7 +57,7 @@ class LoopThreadTest {
                     done.advance(published.get());
                     return LoopThread.UNTIL_WOKEN;
                 };
-        try (LoopThread thread = new LoopThread("test-loop", turn, e -> {}).start()) {
+        try (Loop thread = loops.loop("test-loop", turn, e -> {}).start()) {
             for (int i = 0; i < 200; i++) {
                 long work = published.incrementAndGet();
                 thread.wakeWithin(10_000);
@@ -67,7 +77,7 @@ class LoopThreadTest {
                     done.advance(published.get());
                     return LoopThread.UNTIL_WOKEN;
                 };
-        try (LoopThread thread = new LoopThread("test-loop", turn, e -> {}).start()) {
+        try (Loop thread = loops.loop("test-loop", turn, e -> {}).start()) {
             for (int i = 0; i < 200; i++) {
                 thread.wakeWithin(TimeUnit.HOURS.toNanos(1));
                 Thread.yield();
@@ -88,7 +98,7 @@ class LoopThreadTest {
                     turns.incrementAndGet();
                     return LoopThread.UNTIL_WOKEN;
                 };
-        try (LoopThread thread = new LoopThread("test-loop", turn, e -> {}).start()) {
+        try (Loop thread = loops.loop("test-loop", turn, e -> {}).start()) {
             for (int i = 0; i < 100; i++) {
                 thread.wakeWithin(TimeUnit.HOURS.toNanos(1));
                 Thread.yield();
@@ -106,20 +116,37 @@ class LoopThreadTest {
         LoopThread.Turn turn =
                 () -> {
                     int number = turns.incrementAndGet();
-                    if (number == 2) { // the last turn before it would sleep
+                    if (number == 1) {
                         self.join().doze(1);
-                    } else if (number == 3) {
+                    } else if (number == 2) {
                         turnedAgain.complete(null);
                     }
                     return LoopThread.UNTIL_WOKEN;
                 };
-        try (LoopThread thread = new LoopThread("test-loop", turn, e -> {})) {
+        try (Loop thread = loops.loop("test-loop", turn, e -> {})) {
             self.complete(thread);
             thread.start();
 
             turnedAgain.orTimeout(20, TimeUnit.SECONDS).join();
-            assertTrue(turns.get() >= 3);
+            assertTrue(turns.get() >= 2);
         }
+    }
+
+    @Test
+    void takesOneTurnBeforeItSleeps() {
+        AtomicInteger turns = new AtomicInteger();
+        LoopThread.Turn turn =
+                () -> {
+                    turns.incrementAndGet();
+                    return TimeUnit.HOURS.toNanos(1);
+                };
+
+        try (Loop thread = loops.loop("test-loop", turn, e -> {})) {
+            thread.start();
+            await().until(() -> turns.get() > 0);
+        }
+
+        assertEquals(1, turns.get());
     }
 
     @Test
@@ -130,7 +157,7 @@ class LoopThreadTest {
                     throw new IllegalStateException("broken");
                 };
 
-        LoopThread thread = new LoopThread("test-loop", turn, cause::complete).start();
+        Loop thread = loops.loop("test-loop", turn, cause::complete).start();
 
         assertEquals("broken", cause.orTimeout(20, TimeUnit.SECONDS).join().getMessage());
         thread.close();

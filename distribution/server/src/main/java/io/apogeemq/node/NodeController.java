@@ -1,7 +1,6 @@
 package io.apogeemq.node;
 
 import io.apogeemq.common.concurrent.Loop;
-import io.apogeemq.common.concurrent.LoopThread;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.namesrv.controller.ControllerServer;
@@ -49,7 +48,7 @@ public final class NodeController implements AutoCloseable {
     public NodeController(Supplier<Optional<NamesrvConfig>> config, EventLoops loops) {
         this.config = config;
         this.loops = loops;
-        this.restarts = new LoopThread("controller-restart", this::turn, this::failed);
+        this.restarts = loops.background().loop("controller-restart", this::turn, this::failed);
     }
 
     /** Reads the disk. */

@@ -4,7 +4,6 @@ import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
-import io.apogeemq.common.concurrent.LoopThread;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.ClientConfig;
@@ -34,7 +33,7 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
 
     @Override
     public Loop loop(String name, Loop.Turn turn, Consumer<Throwable> onFailure) {
-        return new LoopThread(name, turn, onFailure);
+        return ioThreads.background().loop(name, turn, onFailure);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.apogeemq.remoting.transport;
 
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Loops;
+import io.apogeemq.common.concurrent.SharedThreads;
 import io.apogeemq.remoting.balancer.Balancers;
 import io.apogeemq.remoting.protocol.inspect.Refused.Stake;
 import io.apogeemq.remoting.tls.ClientTls;
@@ -58,6 +60,7 @@ public final class EventLoops implements AutoCloseable {
     private final Queue<IoThreadState> ioThreadStates = new ConcurrentLinkedQueue<>();
     private final AtomicInteger accepted = new AtomicInteger();
     private final OwnPorts ownPorts = new OwnPorts();
+    private final Loops background = new SharedThreads();
     private final MemoryBudget budget;
     private final ProcessWatch watch;
     private final Balancers balancers;
@@ -146,6 +149,11 @@ public final class EventLoops implements AutoCloseable {
     /** What all servers on these threads notice about themselves. */
     public ProcessWatch watch() {
         return watch;
+    }
+
+    /** Runs the background loops of all servers on these threads. */
+    public Loops background() {
+        return background;
     }
 
     /** The transport in use, never {@link Transport#AUTO}. */
