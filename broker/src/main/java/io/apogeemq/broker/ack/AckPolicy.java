@@ -22,8 +22,8 @@ import java.util.function.Function;
  * before it sends their answers. Other answers are parked on the confirmed watermark and completed
  * by the thread that advances it.
  *
- * <p>Each has its own deadline. While any is parked, one timer looks at all of them 40 times a second:
- * a timer for each would cost more than the send.
+ * <p>Each has its own deadline. One timer looks at all of them when the first is due, at most 40 times a
+ * second: a timer for each would cost more than the send.
  *
  * <p>Threads: safe for any thread.
  */
@@ -80,6 +80,11 @@ public final class AckPolicy {
 
     private static final long SWEEP_NANOS = Duration.ofMillis(25).toNanos();
 
+    /** Answered ones are dropped by then, however late their deadlines are. */
+    private static final long LONGEST_WAIT_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private static final long NO_SWEEP = Long.MAX_VALUE;
+
     private final boolean waitsForFlush;
     private final AtomicLong configuredNanos; // written by: admin
     private final long maxTimeoutNanos;
@@ -88,7 +93,8 @@ public final class AckPolicy {
     private final ScheduledExecutorService timer;
     private final Clock clock;
     private final ConcurrentLinkedQueue<ParkedAck> parked = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean sweepIsSet = new AtomicBoolean();
+    private final long startNanos; // all times count from here
+    private final AtomicLong nextSweepNanos = new AtomicLong(NO_SWEEP);
 
     /** @param timeout how long a producer waits for a flush or for replicas */
     public AckPolicy(
@@ -123,6 +129,7 @@ public final class AckPolicy {
         this.replicas = replicas;
         this.timer = timer;
         this.clock = clock;
+        this.startNanos = clock.nanoTime();
     }
 
     /**
@@ -193,12 +200,13 @@ public final class AckPolicy {
         if (patienceMillis > 0) {
             timeoutNanos = Math.min(timeoutNanos, TimeUnit.MILLISECONDS.toNanos(patienceMillis));
         }
-        ParkedAck ack = new ParkedAck(reply, answers, endOffset, clock.nanoTime() + timeoutNanos);
+        long now = sinceStart();
+        ParkedAck ack = new ParkedAck(reply, answers, endOffset, now + timeoutNanos);
         confirmed.onReached(endOffset, ack);
         dropAnswered();
         if (!ack.isAnswered()) {
             parked.add(ack);
-            scheduleSweep();
+            sweepBy(ack.deadlineNanos, now);
         }
     }
 
@@ -224,29 +232,39 @@ public final class AckPolicy {
                 : answers.unsure(responseCode, reason);
     }
 
-    private void scheduleSweep() {
-        if (!sweepIsSet.compareAndSet(false, true)) {
-            return;
-        }
-        try {
-            timer.schedule(this::sweep, SWEEP_NANOS, TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            // The broker is closing: closing the store completes all parked answers.
-            sweepIsSet.set(false);
+    private long sinceStart() {
+        return clock.nanoTime() - startNanos;
+    }
+
+    /** Hot: usually an earlier sweep is planned. */
+    private void sweepBy(long deadlineNanos, long now) {
+        long due =
+                (Math.min(deadlineNanos, now + LONGEST_WAIT_NANOS) / SWEEP_NANOS + 1) * SWEEP_NANOS;
+        if (due < nextSweepNanos.get() && due < nextSweepNanos.getAndAccumulate(due, Math::min)) {
+            try {
+                timer.schedule(() -> sweep(due), due - now, TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException e) {
+                // The broker is closing: closing the store completes all parked answers.
+            }
         }
     }
 
-    private void sweep() {
-        sweepIsSet.set(false);
-        long now = clock.nanoTime();
+    private void sweep(long due) {
+        if (!nextSweepNanos.compareAndSet(due, NO_SWEEP)) {
+            return; // an earlier one has taken its place
+        }
+        long now = sinceStart();
+        long first = NO_SWEEP;
         for (ParkedAck ack : parked) {
-            if (now - ack.deadlineNanos >= 0) {
+            if (now >= ack.deadlineNanos) {
                 ack.expire();
+            } else if (!ack.isAnswered()) {
+                first = Math.min(first, ack.deadlineNanos);
             }
         }
         parked.removeIf(ParkedAck::isAnswered);
-        if (!parked.isEmpty()) {
-            scheduleSweep();
+        if (first != NO_SWEEP) {
+            sweepBy(first, now);
         }
     }
 

@@ -2,6 +2,7 @@ package io.apogeemq.broker.send;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.CodeReply;
 import io.apogeemq.broker.ack.AckPolicy;
@@ -17,8 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +27,7 @@ class AckPolicyTest {
     private static final StoredHeader STORED =
             new StoredHeader(new byte[] {73}, 0, 0, "KEY", "R", true, "", DedupFields.OFF);
 
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
     private final OffsetWatermark flushed = new OffsetWatermark("flushed", 0);
     private final List<Integer> answers = new CopyOnWriteArrayList<>();
 
@@ -95,6 +95,28 @@ class AckPolicyTest {
         flushed.advance(200);
 
         assertEquals(List.of(ResponseCode.FLUSH_DISK_TIMEOUT, ResponseCode.SUCCESS), answers);
+    }
+
+    @Test
+    void itsTimerSleepsUntilADeadlineIsNear() {
+        AckPolicy policy = policy(true, Duration.ofMillis(500));
+
+        policy.acknowledge(100, true, reply(), STORED);
+
+        await().until(() -> !answers.isEmpty());
+        assertTrue(timer.getCompletedTaskCount() <= 1, timer.getCompletedTaskCount() + " looks");
+    }
+
+    @Test
+    void answersAtALateDeadlineAfterAnEarlyOne() {
+        AckPolicy policy = policy(true, Duration.ofMillis(1200));
+        policy.acknowledge(100, true, reply(), STORED);
+        policy.acknowledge(200, true, 10, reply(), STORED);
+
+        await().until(() -> answers.size() == 2);
+
+        assertEquals(
+                List.of(ResponseCode.FLUSH_DISK_TIMEOUT), answers.stream().distinct().toList());
     }
 
     @Test
