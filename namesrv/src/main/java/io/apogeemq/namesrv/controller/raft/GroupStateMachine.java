@@ -28,6 +28,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -49,6 +50,7 @@ final class GroupStateMachine extends BaseStateMachine {
     private final SimpleStateMachineStorage snapshots = new SimpleStateMachineStorage();
     private volatile ControllerState state = ControllerState.EMPTY;
     private volatile History history = History.EMPTY;
+    private volatile boolean hasSnapshot;
 
     // Set before the member joins its group.
     private volatile Newcomer newcomer;
@@ -100,6 +102,7 @@ final class GroupStateMachine extends BaseStateMachine {
         if (latest == null) {
             return;
         }
+        hasSnapshot = true;
         Path file = latest.getFile().getPath();
         if (!SnapshotCheck.isSound(file)) {
             throw new IOException("wrong checksum of '" + file + "'");
@@ -133,7 +136,14 @@ final class GroupStateMachine extends BaseStateMachine {
         MD5Hash checksum = MD5FileUtil.computeAndSaveMd5ForFile(file);
         snapshots.updateLatestSnapshot(
                 new SingleFileSnapshotInfo(new FileInfo(file.toPath(), checksum), last));
+        hasSnapshot = true;
         return last.getIndex();
+    }
+
+    /** Ratis asks at each heartbeat, and would list the folder each time while there is none. */
+    @Override
+    public SnapshotInfo getLatestSnapshot() {
+        return hasSnapshot ? super.getLatestSnapshot() : null;
     }
 
     /** Release 0.5 finds the members of the state where it expects them, and ignores the history. */
