@@ -192,7 +192,9 @@ final class LogPipeline {
 
     CompletableFuture<Void> flush() {
         CompletableFuture<Void> done = flushed.reach(commitLog.writtenOffset());
-        flushThread.hurry();
+        if (!done.isDone()) {
+            flushThread.hurry();
+        }
         return done;
     }
 
