@@ -127,7 +127,7 @@ final class GatewayServer {
                                         config.cluster(),
                                         nameServers,
                                         remoting.signingWith(config.credentials()),
-                                        loops.watch()));
+                                        loops));
         reports.ifPresent(GatewayReports::start);
         this.sweeps =
                 loops.group()

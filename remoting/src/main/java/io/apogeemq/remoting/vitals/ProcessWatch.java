@@ -58,9 +58,24 @@ public final class ProcessWatch {
     /** The vitals of one server of this process. Reads files. */
     public Vitals vitals(
             boolean isAlive, boolean isReady, String state, Optional<FailingTasks> ofServer) {
+        return vitals(isAlive, isReady, state, ofServer, rehearsal.run());
+    }
+
+    /** The same for the regular report of a gateway. On a node it reads no files, since the doctor asks the other servers there. */
+    public Vitals vitalsOfGateway() {
+        Vitals.NextStart nextStart =
+                rehearsal.isOfNode() ? Vitals.NextStart.UNTRIED : rehearsal.run();
+        return vitals(true, true, "serving gRPC", Optional.empty(), nextStart);
+    }
+
+    private Vitals vitals(
+            boolean isAlive,
+            boolean isReady,
+            String state,
+            Optional<FailingTasks> ofServer,
+            Vitals.NextStart nextStart) {
         Map<String, String> failing = lastingProblems();
         ofServer.ifPresent(it -> failing.putAll(it.problemsLasting(TASK_PATIENCE)));
-        Vitals.NextStart nextStart = rehearsal.run();
         return new Vitals(
                 startMillis + "-" + startNanos,
                 TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos),

@@ -44,6 +44,10 @@ public final class Rehearsal {
         node = Optional.of(name);
     }
 
+    synchronized boolean isOfNode() {
+        return node.isPresent();
+    }
+
     public synchronized Vitals.NextStart run() {
         long begin = clock.nanoTime();
         if (latest == null || begin - dueNanos >= 0) {

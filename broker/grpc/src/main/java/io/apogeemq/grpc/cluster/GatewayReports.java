@@ -2,17 +2,16 @@ package io.apogeemq.grpc.cluster;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
-import io.apogeemq.common.concurrent.LoopThread;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.inspect.Vitals;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.remoting.vitals.ProcessWatch;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,25 +31,23 @@ public final class GatewayReports implements AutoCloseable {
     private final NameServers nameServers;
     private final Caller caller;
     private final ProcessWatch process;
-    private final Loop thread =
-            new LoopThread(
-                    "grpc-report",
-                    this::turn,
-                    e -> log.error("the doctor will miss this gateway, restart it", e));
+    private final Loop thread;
     private volatile List<String> brokers = List.of();
     private long dueNanos = System.nanoTime(); // confined to the thread
 
     public GatewayReports(
-            int port,
-            String cluster,
-            NameServers nameServers,
-            Caller caller,
-            ProcessWatch process) {
+            int port, String cluster, NameServers nameServers, Caller caller, EventLoops loops) {
         this.port = port;
         this.cluster = cluster;
         this.nameServers = nameServers;
         this.caller = caller;
-        this.process = process;
+        this.process = loops.watch();
+        this.thread =
+                loops.background()
+                        .loop(
+                                "grpc-report",
+                                this::turn,
+                                e -> log.error("the doctor will miss this gateway, restart it", e));
     }
 
     public void start() {
@@ -78,11 +75,7 @@ public final class GatewayReports implements AutoCloseable {
 
     /** The answers don't matter: brokers of earlier releases refuse the report, and the next one follows soon. */
     private void report(boolean isStopping) {
-        byte[] body =
-                body(
-                        process.vitals(true, true, "serving gRPC", Optional.empty()),
-                        isStopping,
-                        MAX_REFUSALS);
+        byte[] body = body(process.vitalsOfGateway(), isStopping, MAX_REFUSALS);
         Clock.SYSTEM.awaitEnd(
                 CompletableFuture.allOf(
                         brokers.stream()

@@ -38,6 +38,8 @@ public record Vitals(
             List<String> withoutName,
             List<String> withoutRoot)
             implements BoundBody {
+        public static final NextStart UNTRIED = failing(List.of());
+
         public static NextStart failing(List<String> problems) {
             return new NextStart(problems, Map.of(), List.of(), List.of());
         }
