@@ -19,6 +19,9 @@ public record Idle() implements Load {
     /** Lets the servers finish what came before. */
     private static final Duration LEAD_IN = Duration.ofSeconds(4);
 
+    /** The threads that only the start has needed end after a minute. */
+    private static final Duration AFTER_START = Duration.ofMinutes(1);
+
     private static final String SLEEPS = "voluntary_ctxt_switches:";
 
     @Override
@@ -32,7 +35,8 @@ public record Idle() implements Load {
     }
 
     @Override
-    public Side open(Target target) {
+    public Side open(Target target) throws InterruptedException {
+        Thread.sleep(AFTER_START.toMillis());
         return pace -> measure(target);
     }
 
