@@ -5,6 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -18,6 +22,8 @@ import org.slf4j.LoggerFactory;
  * the next deadlines, one each, and take those turns themselves. So while one works, another is already waiting.
  *
  * <p>Threads: safe for any thread; guarded by its monitor. The threads end with the last loop.
+ *
+ * <p>Errors: if the process can start no thread, that is logged, and tried again until it can.
  */
 public final class SharedThreads implements Loops {
     private static final Logger log = LoggerFactory.getLogger(SharedThreads.class);
@@ -27,18 +33,24 @@ public final class SharedThreads implements Loops {
     private static final int WATCHERS = 2;
 
     private static final long NEVER = Long.MAX_VALUE;
+    private static final Executor LATER =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final long startNanos = System.nanoTime(); // all times count from here
     private final long idleLifeNanos;
+    private final ThreadFactory factory;
     private final Map<LoopThread, Long> dueNanos = new HashMap<>(); // of the resting loops
     private final Deque<Carrier> idle = new ArrayDeque<>(); // the latest first
     private int loops;
+    private boolean lacksThread; // the last one could not be started
+    private boolean isRetryPlanned;
 
     public SharedThreads() {
-        this(Duration.ofMinutes(1));
+        this(Duration.ofMinutes(1), Thread::new);
     }
 
-    SharedThreads(Duration idleLife) {
+    SharedThreads(Duration idleLife, ThreadFactory factory) {
+        this.factory = factory;
         this.idleLifeNanos = idleLife.toNanos();
     }
 
@@ -48,7 +60,9 @@ public final class SharedThreads implements Loops {
     }
 
     synchronized void begin(LoopThread loop) {
-        loops++;
+        if (loops++ == 0) {
+            planRetry(); // starts the JDK's timer thread while that is possible
+        }
         dueNanos.put(loop, 0L);
         provide();
     }
@@ -115,21 +129,41 @@ public final class SharedThreads implements Loops {
     }
 
     private void startThread() {
-        Carrier carrier = new Carrier();
         try {
+            Carrier carrier = new Carrier();
             carrier.thread.start();
             idle.push(carrier);
-        } catch (OutOfMemoryError e) { // the threads that work take over when they are done
-            log.error("no thread can be started, so background work waits; raise the limit", e);
+            lacksThread = false;
+        } catch (OutOfMemoryError e) {
+            if (!lacksThread) {
+                log.error("no thread can be started, so background work waits; raise the limit", e);
+            }
+            lacksThread = true;
+            planRetry();
+        }
+    }
+
+    private void planRetry() {
+        if (!isRetryPlanned) {
+            LATER.execute(this::retry);
+            isRetryPlanned = true;
+        }
+    }
+
+    private synchronized void retry() {
+        isRetryPlanned = false;
+        if (!dueNanos.isEmpty()) {
+            provide();
         }
     }
 
     /** One of the threads. */
     private final class Carrier {
-        private final Thread thread = new Thread(this::run, IDLE_NAME);
+        private final Thread thread = factory.newThread(this::run);
         private long untilNanos; // when it looks next, while it is idle; NEVER: it is spare
 
         Carrier() {
+            thread.setName(IDLE_NAME);
             thread.setDaemon(true);
         }
 

@@ -26,7 +26,8 @@ class SharedThreadsTest {
 
     private static final int LOOPS = 12;
 
-    private final SharedThreads shared = new SharedThreads(Duration.ofMillis(50));
+    private final AtomicInteger threadsToRefuse = new AtomicInteger();
+    private final SharedThreads shared = new SharedThreads(Duration.ofMillis(50), this::newThread);
     private final List<Loop> loops = new ArrayList<>();
     private final Set<Thread> used = ConcurrentHashMap.newKeySet();
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
@@ -37,6 +38,13 @@ class SharedThreadsTest {
 
         await().until(() -> livingThreads() == 0);
         assertEquals(List.of(), failures);
+    }
+
+    private Thread newThread(Runnable task) {
+        if (threadsToRefuse.getAndDecrement() > 0) {
+            throw new OutOfMemoryError("unable to create native thread");
+        }
+        return new Thread(task);
     }
 
     private Loop start(String name, Loop.Turn turn) {
@@ -161,6 +169,15 @@ class SharedThreadsTest {
 
         await().until(() -> !closer.isAlive());
         assertEquals(1, turns.get());
+    }
+
+    @Test
+    void aLoopGetsItsThreadOnceOneCanBeStarted() {
+        threadsToRefuse.set(3);
+
+        start("waiting", () -> Loop.UNTIL_WOKEN);
+
+        await().until(() -> used.size() == 1);
     }
 
     @Test
