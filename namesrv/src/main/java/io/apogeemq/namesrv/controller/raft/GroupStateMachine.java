@@ -50,7 +50,7 @@ final class GroupStateMachine extends BaseStateMachine {
     private final SimpleStateMachineStorage snapshots = new SimpleStateMachineStorage();
     private volatile ControllerState state = ControllerState.EMPTY;
     private volatile History history = History.EMPTY;
-    private volatile boolean hasSnapshot;
+    private volatile boolean mayHaveSnapshot;
 
     // Set before the member joins its group.
     private volatile Newcomer newcomer;
@@ -88,6 +88,7 @@ final class GroupStateMachine extends BaseStateMachine {
     /** Ratis reloads a snapshot of the leader only while the life cycle says PAUSED. */
     @Override
     public void pause() {
+        mayHaveSnapshot = true; // Ratis drops the log before it has the new one loaded
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
@@ -102,7 +103,7 @@ final class GroupStateMachine extends BaseStateMachine {
         if (latest == null) {
             return;
         }
-        hasSnapshot = true;
+        mayHaveSnapshot = true;
         Path file = latest.getFile().getPath();
         if (!SnapshotCheck.isSound(file)) {
             throw new IOException("wrong checksum of '" + file + "'");
@@ -136,14 +137,14 @@ final class GroupStateMachine extends BaseStateMachine {
         MD5Hash checksum = MD5FileUtil.computeAndSaveMd5ForFile(file);
         snapshots.updateLatestSnapshot(
                 new SingleFileSnapshotInfo(new FileInfo(file.toPath(), checksum), last));
-        hasSnapshot = true;
+        mayHaveSnapshot = true;
         return last.getIndex();
     }
 
     /** Ratis asks at each heartbeat, and would list the folder each time while there is none. */
     @Override
     public SnapshotInfo getLatestSnapshot() {
-        return hasSnapshot ? super.getLatestSnapshot() : null;
+        return mayHaveSnapshot ? super.getLatestSnapshot() : null;
     }
 
     /** Release 0.5 finds the members of the state where it expects them, and ignores the history. */
