@@ -61,7 +61,7 @@ class LogHolesTest {
                     cluster.separate(master, others, FOR_GOOD);
 
                     master.start();
-                    cluster.pass(140); // longer than its start waits for others
+                    cluster.pass(160); // longer than its start and its readers wait for others
                     assertEquals(sent.subList(0, 10), cluster.queue(master));
                     cluster.separate(master, others, 0);
                     cluster.send(master, 1);

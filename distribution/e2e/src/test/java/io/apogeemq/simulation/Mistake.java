@@ -166,6 +166,9 @@ enum Mistake {
 
     /** Whether the cluster of a seed is of the kind in which this mistake is looked for. */
     boolean isTriedWith(long seed) {
+        if (scenario == LogHolesTest.class) {
+            return seed == 1; // a script always plays the same
+        }
         if (scenario == NodeScenario.class) {
             NodeScenario.Shape shape = NodeScenario.Shape.draw(new Timeline(seed));
             return switch (this) {

@@ -25,21 +25,21 @@ class MistakesTest {
     private static final Map<Mistake, Long> HINTS =
             Map.ofEntries(
                     Map.entry(Mistake.REPORTS_WHAT_IS_NOT_FLUSHED, 14L),
-                    Map.entry(Mistake.TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN, 18L),
-                    Map.entry(Mistake.IGNORES_ITS_EXPIRED_LEASE, 7L),
+                    Map.entry(Mistake.TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN, 2L),
+                    Map.entry(Mistake.IGNORES_ITS_EXPIRED_LEASE, 67L),
                     Map.entry(Mistake.APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING, 25L),
-                    Map.entry(Mistake.TRUNCATES_WHAT_WAS_CONFIRMED, 90L),
-                    Map.entry(Mistake.CONFIRMS_A_CHANGE_THAT_ONLY_IT_HAS, 6L),
+                    Map.entry(Mistake.TRUNCATES_WHAT_WAS_CONFIRMED, 298L),
+                    Map.entry(Mistake.CONFIRMS_A_CHANGE_THAT_ONLY_IT_HAS, 3L),
                     Map.entry(Mistake.GIVES_OUT_A_KEY_BEFORE_IT_IS_RECORDED, 2L),
                     Map.entry(Mistake.FORGETS_THE_KEYS_OF_RESTORED_LEASES, 39L),
-                    Map.entry(Mistake.EXPIRES_THE_ARCHIVE_WITH_THE_LOG, 13L),
-                    Map.entry(Mistake.SENDS_READERS_PAST_THE_ARCHIVE, 4L),
-                    Map.entry(Mistake.GIVES_UP_A_TAIL_IN_SILENCE, 49L),
+                    Map.entry(Mistake.EXPIRES_THE_ARCHIVE_WITH_THE_LOG, 3L),
+                    Map.entry(Mistake.SENDS_READERS_PAST_THE_ARCHIVE, 3L),
+                    Map.entry(Mistake.GIVES_UP_A_TAIL_IN_SILENCE, 17L),
                     Map.entry(Mistake.FOUNDS_WITHOUT_AN_ABSENT_NODE, 285L),
                     Map.entry(Mistake.TAKES_A_USED_FOLDER_FOR_A_NEW_ONE, 12L),
                     Map.entry(Mistake.IGNORES_THE_SETTINGS_OF_ITS_SET, 15L),
                     Map.entry(Mistake.BEGINS_A_NEW_SET_WITHOUT_SETTINGS, 54L),
-                    Map.entry(Mistake.HIDES_THE_HISTORY_OF_A_NODE, 87L));
+                    Map.entry(Mistake.HIDES_THE_HISTORY_OF_A_NODE, 159L));
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES) // each mistake loads all servers anew
