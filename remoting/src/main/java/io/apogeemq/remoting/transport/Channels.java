@@ -39,13 +39,8 @@ public final class Channels {
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark(options))
                         .childHandler(accepting(loops, options, admit, true))
                         .bind(address);
-        bound.addListener(
-                done -> {
-                    if (done.isSuccess()) {
-                        loops.ownPorts()
-                                .add(bound.channel(), it -> serve(it, loops, options, admit));
-                    }
-                });
+        // Not in a listener, which can run after the caller has gone on and dialled the port.
+        loops.ownPorts().add(bound.channel(), it -> serve(it, loops, options, admit));
         return bound;
     }
 

@@ -38,7 +38,11 @@ final class OwnPorts {
         ownHost = host;
     }
 
-    /** @param serve gets the server's end of each connection, before that is registered */
+    /**
+     * The port counts while it is bound, which it need not be yet.
+     *
+     * @param serve gets the server's end of each connection, before that is registered
+     */
     void add(Channel listening, Consumer<Channel> serve) {
         Port port = new Port(listening, serve);
         open.add(port);

@@ -3,12 +3,14 @@ package io.apogeemq.remoting.transport;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.junit.jupiter.api.Test;
 
-/** Opens no socket. */
+/** Connects to no socket. */
 class OwnPortsTest {
     private static final int PORT = 10911;
 
@@ -35,6 +37,27 @@ class OwnPortsTest {
         assertTrue(isOwn("127.0.0.2", "127.0.0.2", PORT));
         assertFalse(isOwn("127.0.0.1", "127.0.0.1", PORT));
         assertFalse(isOwn("mq1", "192.0.2.1", PORT));
+    }
+
+    @Test
+    void aPortIsKnownFromTheMomentAtWhichItIsBound() {
+        try (var loops = new EventLoops("test-io", 1, EventLoops.Transport.AUTO)) {
+            for (int round = 0; round < 500; round++) {
+                ChannelFuture bound =
+                        Channels.listen(
+                                loops,
+                                new InetSocketAddress("127.0.0.1", 0),
+                                ConnectionOptions.DEFAULT,
+                                any -> new IdleReceiver());
+                Channel listening = bound.syncUninterruptibly().channel();
+                var address = (InetSocketAddress) listening.localAddress();
+
+                assertTrue(
+                        loops.ownPorts().channelTo("127.0.0.1", address).isPresent(),
+                        "in round " + round);
+                listening.close().syncUninterruptibly();
+            }
+        }
     }
 
     private void listenOn(String address) {
