@@ -39,10 +39,6 @@ public record Report(
                 """
                                 .formatted(scenario, load, ours, rival, conditions));
         for (Ratio ratio : result.ratios()) {
-            String verdict =
-                    result.faults().isEmpty()
-                            ? ratio.verdict().name().toLowerCase(Locale.ROOT)
-                            : "invalid";
             text.append(
                     "| %s | %s | %s | %s | %s–%s | %s |\n"
                             .formatted(
@@ -52,12 +48,21 @@ public record Report(
                                     number(ratio.median()),
                                     number(ratio.lowest()),
                                     number(ratio.highest()),
-                                    verdict));
+                                    verdict(ratio)));
         }
         text.append('\n');
         result.doubts().forEach(doubt -> text.append(doubt).append('\n'));
         result.faults().forEach(fault -> text.append("INVALID: ").append(fault).append('\n'));
         return text.toString();
+    }
+
+    private String verdict(Ratio ratio) {
+        if (!result.faults().isEmpty()) {
+            return "invalid";
+        }
+        return Double.isFinite(ratio.median())
+                ? ratio.verdict().name().toLowerCase(Locale.ROOT)
+                : "none";
     }
 
     /** Three significant digits. */

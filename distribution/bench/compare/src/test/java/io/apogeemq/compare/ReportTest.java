@@ -36,6 +36,16 @@ class ReportTest {
     }
 
     @Test
+    void givesNoVerdictWhereTheRivalsFigureIsZero() {
+        double none = Double.POSITIVE_INFINITY;
+        var ratio = new Ratio(Figure.NET_CPU, 1090, 0, none, none, none);
+
+        String text = report(new Result(List.of(ratio), List.of(), List.of())).markdown();
+
+        assertTrue(text.contains("| 0 | 1,090 | none | none–none | none |"), text);
+    }
+
+    @Test
     void drawsAStoredResult(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("report.json");
         report(RESULT).write(file);
