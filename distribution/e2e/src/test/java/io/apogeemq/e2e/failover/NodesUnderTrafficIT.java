@@ -361,12 +361,16 @@ class NodesUnderTrafficIT {
 
     /** The start lasts until the clients have met the node. The lead returns later than that. */
     private void bringBack(String node, String suffix) {
+        long terms = nodes.termsAsMaster(node);
         traffic.step("start-" + suffix);
         nodes.start(node);
         nodes.process(node).awaitLine(it -> it.contains("boot success"), "that it runs");
         traffic.playFor(INTERVAL);
         traffic.step("return-" + suffix);
         awaitWhole();
+        // Polling with mqadmin would start one JVM after the other, and starve the hand-over.
+        Deadline.await(() -> nodes.termsAsMaster(node) > terms, () -> nodes.mqadmin("clusterList"));
+        traffic.playFor(Duration.ofSeconds(2));
         Deadline.await(this::doesEachLeadOneSet, () -> nodes.mqadmin("clusterList"));
     }
 

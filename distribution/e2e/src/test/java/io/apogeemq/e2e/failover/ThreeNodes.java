@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.failover;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -168,6 +169,20 @@ public final class ThreeNodes implements AutoCloseable {
 
     public OsProcess process(String node) {
         return running.get(node);
+    }
+
+    /** How often a broker of the node has become the master, by its log. */
+    long termsAsMaster(String node) {
+        Path log = folder.resolve("cluster/" + node + "/logs/node.log");
+        try {
+            return !Files.exists(log)
+                    ? 0
+                    : Files.readAllLines(log, ISO_8859_1).stream()
+                            .filter(it -> it.contains("this broker is the master now"))
+                            .count();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     void stop(String node) {
