@@ -284,11 +284,11 @@ public final class MessageIndex implements CatchUpTarget {
 
     @Override
     public void follow() {
-        behind = false;
         if (trouble.isPresent()) {
             log.info("index can be written again logOffset={}", completeBelow.getPlain());
             trouble = Optional.empty();
         }
+        behind = false; // last, so that stats never show trouble without a lag
     }
 
     /** Number of entries to relink before records can be accepted. */
