@@ -123,6 +123,11 @@ record TimerCheck(
                 page.getInt(328));
     }
 
+    /** Whether we flushed a wheel with this. A replica saves only what is delivered. */
+    boolean hasWheel() {
+        return isOurs && (changes > 0 || logEnd > 0 || queueOffset > 0);
+    }
+
     /**
      * The content of the file.
      *

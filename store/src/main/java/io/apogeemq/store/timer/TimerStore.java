@@ -145,7 +145,7 @@ public final class TimerStore implements AutoCloseable {
         unsettledUntil = Math.max(unsettledUntil, check.unsettledUntil());
         delivered = check.isOurs() ? check.delivered() : check.delivered().withCopiesFrom(logEnd);
         takenInBelow = check.takenInBelow();
-        if (!check.isOurs() || !loadWheel()) {
+        if (!check.hasWheel() || !loadWheel()) {
             link(logEnd, queueOffsetAt);
         }
     }

@@ -37,6 +37,7 @@ final class TimerWheel {
     private static final int FIRST = 8;
     private static final int LAST = 16;
     private static final int COUNT = 24;
+    private static final ByteBuffer EMPTY_PAGE = ByteBuffer.allocate(PAGE_BYTES).asReadOnlyBuffer();
 
     private final int slots;
     private final ByteBuffer[] pages; // null: all slots are empty
@@ -257,13 +258,9 @@ final class TimerWheel {
         return (int) crc.getValue();
     }
 
+    /** Each start compares the whole file, so this uses the JDK's vectorized loop. */
     private static boolean isEmpty(ByteBuffer content) {
-        for (int at = 0; at < PAGE_BYTES; at += Long.BYTES) {
-            if (content.getLong(at) != 0) {
-                return false;
-            }
-        }
-        return true;
+        return content.duplicate().clear().mismatch(EMPTY_PAGE) < 0;
     }
 
     private static ByteBuffer copyOf(ByteBuffer content) {

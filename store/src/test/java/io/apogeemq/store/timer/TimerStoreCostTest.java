@@ -1,10 +1,13 @@
 package io.apogeemq.store.timer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.store.file.ForwardingFiles;
+import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.IOException;
@@ -71,10 +74,43 @@ class TimerStoreCostTest {
         }
     }
 
+    @Test
+    void aNewMasterDoesNotReadTheWheelOfItsLastTerm() throws IOException {
+        long logEnd = 10L * RECORD_BYTES;
+        try (TimerStore timers = open(logEnd)) {
+            add(timers, 0, 10);
+            timers.finish(logEnd);
+        }
+        Delivered delivered = new Delivered(0, clock.millis() / 1000, logEnd);
+        new ClosedTimers(StoreFiles.onDisk(), layout(), clock).markDelivered(delivered, logEnd);
+        StoreFiles files =
+                new ForwardingFiles(StoreFiles.onDisk()) {
+                    @Override
+                    public StoreFile open(Path path) throws IOException {
+                        assertNotEquals(layout().timerWheelFile(), path);
+                        return super.open(path);
+                    }
+                };
+
+        try (TimerStore timers = open(files, logEnd)) {
+            assertEquals(0, timers.size());
+            assertEquals(0, timers.queueOffset());
+            assertEquals(delivered, timers.delivered());
+        }
+    }
+
+    private StoreLayout layout() {
+        return new StoreLayout(directory, directory.resolve("commitlog"));
+    }
+
     private TimerStore open(long logEnd) throws IOException {
+        return open(StoreFiles.onDisk(), logEnd);
+    }
+
+    private TimerStore open(StoreFiles files, long logEnd) throws IOException {
         return TimerStore.open(
-                StoreFiles.onDisk(),
-                new StoreLayout(directory, directory.resolve("commitlog")),
+                files,
+                layout(),
                 TimerConfig.DEFAULT,
                 clock,
                 logEnd,
