@@ -39,7 +39,7 @@ final class OwnPorts {
     }
 
     /**
-     * The port counts while it is bound, which it need not be yet.
+     * May be called before the channel is bound. The port counts only while it is bound.
      *
      * @param serve gets the server's end of each connection, before that is registered
      */

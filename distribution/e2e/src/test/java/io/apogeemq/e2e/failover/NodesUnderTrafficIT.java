@@ -370,7 +370,7 @@ class NodesUnderTrafficIT {
         awaitWhole();
         // Polling with mqadmin would start one JVM after the other, and starve the hand-over.
         Deadline.await(() -> nodes.termsAsMaster(node) > terms, () -> nodes.mqadmin("clusterList"));
-        traffic.playFor(Duration.ofSeconds(2));
+        traffic.playFor(Duration.ofSeconds(2)); // the clients turn to the new master meanwhile
         Deadline.await(this::doesEachLeadOneSet, () -> nodes.mqadmin("clusterList"));
     }
 
