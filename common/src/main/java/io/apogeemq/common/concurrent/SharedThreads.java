@@ -173,11 +173,20 @@ public final class SharedThreads implements Loops {
         }
 
         private void run() {
-            for (LoopThread loop = awaitLoop(); loop != null; loop = awaitLoop()) {
-                thread.setName(loop.name()); // logs and thread dumps tell the loops apart by it
-                loop.borrow();
+            while (carryNext()) {
                 thread.setName(IDLE_NAME);
             }
+        }
+
+        /** In a frame of its own, or a waiting thread would keep its last loop and all that this refers to. */
+        private boolean carryNext() {
+            LoopThread loop = awaitLoop();
+            if (loop == null) {
+                return false;
+            }
+            thread.setName(loop.name()); // logs and thread dumps tell the loops apart by it
+            loop.borrow();
+            return true;
         }
 
         /** Returns null when this thread is not needed any more. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,26 @@ class SharedThreadsTest {
 
     private long livingThreads() {
         return used.stream().filter(Thread::isAlive).count();
+    }
+
+    @Test
+    void anIdleThreadDoesNotHoldOnToItsLastLoop() {
+        SharedThreads lasting = new SharedThreads();
+        loops.add(lasting.loop("resting", () -> Loop.UNTIL_WOKEN, failures::add).start());
+
+        WeakReference<Loop> closed = startAndClose(lasting);
+
+        await().until(
+                        () -> {
+                            System.gc();
+                            return closed.refersTo(null);
+                        });
+    }
+
+    private WeakReference<Loop> startAndClose(SharedThreads threads) {
+        Loop loop = threads.loop("closed", () -> Loop.UNTIL_WOKEN, failures::add).start();
+        loop.close();
+        return new WeakReference<>(loop);
     }
 
     @Test
