@@ -9,7 +9,6 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
-import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -266,13 +265,9 @@ public final class ThreeNodes implements AutoCloseable {
         return OsProcess.start(script, folder, environment(folder), command);
     }
 
+    /** For our scripts, the build's {@code JAVA_OPT} overrides this choice of compilers. */
     static Map<String, String> environment(Path folder) {
-        String options =
-                hostsOption(folder)
-                        + (Nightly.IS_ON && !Boolean.getBoolean("nodes.quickJvm")
-                                ? ""
-                                : " -XX:TieredStopAtLevel=1");
-        return Map.of("JAVA_TOOL_OPTIONS", options);
+        return Map.of("JAVA_TOOL_OPTIONS", hostsOption(folder) + " -XX:TieredStopAtLevel=1");
     }
 
     static String expectSuccess(OsProcess process) {
