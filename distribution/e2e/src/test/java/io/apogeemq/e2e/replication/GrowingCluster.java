@@ -50,7 +50,7 @@ final class GrowingCluster implements AutoCloseable {
 
     GrowingCluster(Path directory) {
         servers = new BrokerGroup(directory);
-        admin = AdminClient.connect(servers.nameServers());
+        admin = AdminClient.connect(servers.nameServers(), it -> it.requestTimeout(Deadline.LONG));
     }
 
     String nameServers() {
