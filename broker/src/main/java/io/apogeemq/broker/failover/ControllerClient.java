@@ -1,6 +1,7 @@
 package io.apogeemq.broker.failover;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
@@ -17,15 +18,21 @@ import java.util.concurrent.CompletionException;
 /**
  * Sends requests to the controller that leads. Any of them tells which one that is.
  *
+ * <p>While it waits for a controller, it repeats the last heartbeat. Otherwise a slow controller would take the broker
+ * for silent. A repeat gets no answer, so it renews no lease.
+ *
  * <p>Threads: confined to one, which waits for the responses.
  */
 final class ControllerClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final byte[] NO_BODY = {};
 
     private final Caller client;
     private final Clock clock;
     private volatile List<String> controllers;
     private String leader = ""; // empty: not known
+    private CommandHeader heartbeat; // null: none is repeated
+    private Deadline nextRepeat;
 
     /** The controller refused the request. */
     static final class Refused extends IOException {
@@ -84,12 +91,40 @@ final class ControllerClient {
         }
     }
 
-    /** Informs the controllers that don't lead, so that the next leader knows it too. */
-    void tellOthers(int code, CommandHeader header) {
+    /** Calls the leader with a heartbeat. The others get it too, so that the next leader knows it. */
+    Response beat(CommandHeader header) throws IOException {
+        heartbeat = header;
+        tellAllBut(leader);
+        return call(RequestCode.BROKER_HEARTBEAT, header, NO_BODY);
+    }
+
+    /** Repeats nothing until the next heartbeat. A broker that registers anew may get another id. */
+    void forgetHeartbeat() {
+        heartbeat = null;
+    }
+
+    private void tellAllBut(String spared) {
+        nextRepeat = Deadline.after(FailoverConfig.HEARTBEAT, clock);
         for (String controller : controllers) {
-            if (!controller.equals(leader)) {
-                client.oneway(controller, RemotingCommand.request(code, header));
+            if (!controller.equals(spared)) {
+                client.oneway(
+                        controller,
+                        RemotingCommand.request(RequestCode.BROKER_HEARTBEAT, heartbeat));
             }
+        }
+    }
+
+    private void awaitEnd(CompletableFuture<?> work, Duration timeout) {
+        Deadline end = Deadline.after(timeout, clock);
+        while (!work.isDone() && !end.hasPassed()) {
+            long wait = end.remainingNanos();
+            if (heartbeat != null) {
+                if (nextRepeat.hasPassed()) {
+                    tellAllBut("");
+                }
+                wait = Math.min(wait, nextRepeat.remainingNanos());
+            }
+            clock.awaitEnd(work, Duration.ofNanos(wait));
         }
     }
 
@@ -101,7 +136,7 @@ final class ControllerClient {
                 controllers.stream()
                         .map(controller -> askForLeader(controller, found, refusal))
                         .toArray(CompletableFuture[]::new);
-        clock.awaitEnd(CompletableFuture.anyOf(found, CompletableFuture.allOf(asked)), TIMEOUT);
+        awaitEnd(CompletableFuture.anyOf(found, CompletableFuture.allOf(asked)), TIMEOUT);
         if (!found.isDone()) {
             throw new IOException(
                     "none of the controllers "
@@ -139,13 +174,14 @@ final class ControllerClient {
     }
 
     private Response call(String address, RemotingCommand request) throws IOException {
+        CompletableFuture<RemotingCommand> answer = client.call(address, request, TIMEOUT);
+        awaitEnd(answer, TIMEOUT.multipliedBy(2));
+        if (!answer.isDone()) {
+            throw new IOException("no answer from controller '" + address + "' in time");
+        }
         Response response;
         try {
-            response =
-                    Response.take(
-                            clock.await(
-                                    client.call(address, request, TIMEOUT),
-                                    TIMEOUT.multipliedBy(2)));
+            response = Response.take(answer.join());
         } catch (CompletionException e) {
             throw new IOException(
                     "no answer from controller '" + address + "': " + e.getCause().getMessage(), e);

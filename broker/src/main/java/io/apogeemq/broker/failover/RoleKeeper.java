@@ -325,6 +325,7 @@ public final class RoleKeeper implements AutoCloseable {
         resignation.withdrawIfOverdue(leadingEpoch);
         try {
             if (!isRegistered) {
+                controller.forgetHeartbeat();
                 id = membership.register(broker);
                 if (testimony.isPresent()) {
                     testimony.get().useStore(membership.storeKey());
@@ -418,9 +419,7 @@ public final class RoleKeeper implements AutoCloseable {
                         hasResignedFrom(broker.epoch()),
                         testimony.isPresent() ? broker.standing() : Standing.ELSEWHERE,
                         broker.origin());
-        controller.tellOthers(RequestCode.BROKER_HEARTBEAT, header);
-        Optional<Decision> answered =
-                Decision.read(controller.call(RequestCode.BROKER_HEARTBEAT, header, NO_BODY));
+        Optional<Decision> answered = Decision.read(controller.beat(header));
         if (hasResigned) { // asks for the election at once
             answered = answered.filter(it -> it.master().masterEpoch() != leadingEpoch);
         }

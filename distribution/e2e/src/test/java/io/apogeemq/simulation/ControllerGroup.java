@@ -47,6 +47,7 @@ final class ControllerGroup {
     private long term;
     private long lastCommitAt;
     private long unreliableUntil;
+    private long slowness;
 
     ControllerGroup(
             Timeline time, Network network, boolean allowsUnclean, Consumer<BrokerGroup> onCommit) {
@@ -107,6 +108,16 @@ final class ControllerGroup {
         unreliableUntil = time.now() + nanos;
     }
 
+    /** From now on, each command and each confirmed read takes so much longer. */
+    void slowDown(long nanos) {
+        slowness = nanos;
+    }
+
+    /** The leader stands still, and still leads afterwards. */
+    void freezeLeader(long nanos) {
+        leader.process.freeze(nanos);
+    }
+
     private long untilLastCommit() {
         return Math.max(0, lastCommitAt - time.now());
     }
@@ -146,7 +157,7 @@ final class ControllerGroup {
                 return CompletableFuture.failedFuture(notLeader());
             }
             boolean isUnreliable = time.now() < unreliableUntil;
-            long delay = time.upTo((isUnreliable ? 3000 : 20) * Timeline.MILLISECOND);
+            long delay = slowness + time.upTo((isUnreliable ? 3000 : 20) * Timeline.MILLISECOND);
             lastCommitAt = Math.max(lastCommitAt, time.now() + delay);
             CompletableFuture<Answer> answer = new CompletableFuture<>();
             boolean isDeposed = isUnreliable && time.oneIn(4);
@@ -163,7 +174,8 @@ final class ControllerGroup {
         @Override
         public CompletableFuture<ControllerState> confirmedState() {
             CompletableFuture<Void> asked = new CompletableFuture<>();
-            process.after(time.upTo(150 * Timeline.MILLISECOND), () -> asked.complete(null));
+            process.after(
+                    slowness + time.upTo(150 * Timeline.MILLISECOND), () -> asked.complete(null));
             return asked.thenApply(
                     others -> {
                         if (!isLeading()) {

@@ -39,9 +39,9 @@ final class ScriptedCluster {
 
     final Timeline time;
     final List<BrokerHost> brokers = new ArrayList<>();
+    final ControllerGroup controllers;
     private final Network network;
     private final Layout layout;
-    private final ControllerGroup controllers;
     private final SimulatedProcess process;
     private final Caller client;
     private final Operator operator;

@@ -75,8 +75,12 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     private final Map<String, Outcomes> outcomes = new ConcurrentHashMap<>(); // by broker name
 
     private volatile boolean hasFailed; // written by: controller
-    private boolean wasLeading; // confined to the controller thread
     private volatile long leadingSinceNanos; // written by: Ratis' threads
+
+    // confined to the controller thread
+    private boolean wasLeading;
+    private boolean isCatchingUp;
+    private long dueNanos;
 
     Elections(
             Consensus raft,
@@ -114,6 +118,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     }
 
     void start() {
+        dueNanos = clock.nanoTime();
         loop.start();
     }
 
@@ -148,7 +153,27 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         loop.wake();
     }
 
+    /**
+     * A late turn means that this process has stood still, so heartbeats may still wait to be read. One scan is
+     * put off for them, but never two in a row.
+     */
     private long turn() {
+        long now = clock.nanoTime();
+        if (!isCatchingUp && now - dueNanos > SCAN_NANOS) {
+            isCatchingUp = true;
+            dueNanos = now + SCAN_NANOS;
+        }
+        if (isCatchingUp && dueNanos - now > 0) {
+            return dueNanos - now;
+        }
+        isCatchingUp = false;
+        long wait = scan();
+        dueNanos = clock.nanoTime() + wait;
+        return wait;
+    }
+
+    /** Returns the time until the next scan. */
+    private long scan() {
         try {
             boolean isLeading = raft.isLeading();
             if (isLeading && !wasLeading) {
