@@ -258,7 +258,7 @@ final class TimerWheel {
         return (int) crc.getValue();
     }
 
-    /** Each start compares the whole file, so this uses the JDK's vectorized loop. */
+    /** Loading a wheel compares its whole file, so this uses the JDK's vectorized loop. */
     private static boolean isEmpty(ByteBuffer content) {
         return content.duplicate().clear().mismatch(EMPTY_PAGE) < 0;
     }
