@@ -94,7 +94,7 @@ final class ControllerClient {
     /** Calls the leader with a heartbeat. The others get it too, so that the next leader knows it. */
     Response beat(CommandHeader header) throws IOException {
         heartbeat = header;
-        tellAllBut(leader);
+        tellOthers();
         return call(RequestCode.BROKER_HEARTBEAT, header, NO_BODY);
     }
 
@@ -103,15 +103,24 @@ final class ControllerClient {
         heartbeat = null;
     }
 
-    private void tellAllBut(String spared) {
+    private void tellOthers() {
         nextRepeat = Deadline.after(FailoverConfig.HEARTBEAT, clock);
         for (String controller : controllers) {
-            if (!controller.equals(spared)) {
-                client.oneway(
-                        controller,
-                        RemotingCommand.request(RequestCode.BROKER_HEARTBEAT, heartbeat));
+            if (!controller.equals(leader)) {
+                tell(controller);
             }
         }
+    }
+
+    private void repeat() {
+        tellOthers();
+        if (!leader.isEmpty()) { // it need not be among the configured ones
+            tell(leader);
+        }
+    }
+
+    private void tell(String controller) {
+        client.oneway(controller, RemotingCommand.request(RequestCode.BROKER_HEARTBEAT, heartbeat));
     }
 
     private void awaitEnd(CompletableFuture<?> work, Duration timeout) {
@@ -120,7 +129,7 @@ final class ControllerClient {
             long wait = end.remainingNanos();
             if (heartbeat != null) {
                 if (nextRepeat.hasPassed()) {
-                    tellAllBut("");
+                    repeat();
                 }
                 wait = Math.min(wait, nextRepeat.remainingNanos());
             }
@@ -174,14 +183,15 @@ final class ControllerClient {
     }
 
     private Response call(String address, RemotingCommand request) throws IOException {
-        CompletableFuture<RemotingCommand> answer = client.call(address, request, TIMEOUT);
+        CompletableFuture<Response> answer =
+                client.call(address, request, TIMEOUT).thenApply(Response::take);
         awaitEnd(answer, TIMEOUT.multipliedBy(2));
         if (!answer.isDone()) {
             throw new IOException("no answer from controller '" + address + "' in time");
         }
         Response response;
         try {
-            response = Response.take(answer.join());
+            response = answer.join();
         } catch (CompletionException e) {
             throw new IOException(
                     "no answer from controller '" + address + "': " + e.getCause().getMessage(), e);

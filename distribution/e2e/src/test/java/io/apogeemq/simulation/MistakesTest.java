@@ -25,7 +25,7 @@ class MistakesTest {
     private static final Map<Mistake, Long> HINTS =
             Map.ofEntries(
                     Map.entry(Mistake.REPORTS_WHAT_IS_NOT_FLUSHED, 14L),
-                    Map.entry(Mistake.TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN, 2L),
+                    Map.entry(Mistake.TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN, 15L),
                     Map.entry(Mistake.IGNORES_ITS_EXPIRED_LEASE, 67L),
                     Map.entry(Mistake.APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING, 25L),
                     Map.entry(Mistake.TRUNCATES_WHAT_WAS_CONFIRMED, 298L),

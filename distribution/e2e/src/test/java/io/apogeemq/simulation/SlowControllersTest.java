@@ -9,22 +9,37 @@ import org.junit.jupiter.api.Test;
 class SlowControllersTest {
     @Test
     void aMasterThatWaitsForAChangeOfItsInSyncSetStays() {
+        ScriptedCluster.play(Layout.Kind.ELECTED, 3, SlowControllersTest::changeTheSetSlowly);
+    }
+
+    @Test
+    void itStaysAlsoIfItsSettingsDoNotNameTheLeadingController() {
+        String named = ControllerGroup.HOSTS.get(0) + ":9878";
         ScriptedCluster.play(
-                Layout.Kind.ELECTED,
-                3,
+                new Layout(Layout.Kind.ELECTED, 3, 1, false, false, false),
+                brokers -> brokers.forEach(it -> it.addSetting("controllerAddr=" + named)),
                 cluster -> {
-                    int epoch = cluster.group().epoch();
-                    BrokerHost slave = cluster.brokers.get(2);
-                    cluster.controllers.slowDown(830 * Timeline.MILLISECOND);
-
-                    for (int round = 0; round < 5; round++) {
-                        slave.kill(5 * Timeline.SECOND);
-                        cluster.await("it leaves", () -> cluster.group().inSync().size() < 3);
-                        cluster.await("it returns", () -> cluster.group().inSync().size() == 3);
+                    while (cluster.controller().equals(named)) {
+                        cluster.controllers.changeLeader(0);
+                        cluster.pass(3);
                     }
-
-                    assertEquals(epoch, cluster.group().epoch());
+                    changeTheSetSlowly(cluster);
                 });
+    }
+
+    private static void changeTheSetSlowly(ScriptedCluster cluster) {
+        int epoch = cluster.group().epoch();
+        BrokerHost slave = cluster.brokers.get(2);
+        cluster.controllers.slowDown(830 * Timeline.MILLISECOND);
+
+        for (int round = 0; round < 5; round++) {
+            slave.kill(5 * Timeline.SECOND);
+            cluster.await("it leaves", () -> cluster.group().inSync().size() < 3);
+            cluster.await("it returns", () -> cluster.group().inSync().size() == 3);
+            cluster.send(cluster.brokers.get(0), 1);
+        }
+
+        assertEquals(epoch, cluster.group().epoch());
     }
 
     @Test

@@ -168,7 +168,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         }
         isCatchingUp = false;
         long wait = scan();
-        dueNanos = clock.nanoTime() + wait;
+        dueNanos = now + wait; // so a stall within the scan counts too
         return wait;
     }
 
