@@ -12,11 +12,10 @@ import org.junit.platform.launcher.LauncherSessionListener;
  */
 public final class QuickPolling implements LauncherSessionListener {
     private static final Duration INTERVAL = Duration.ofMillis(5);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @Override
     public void launcherSessionOpened(LauncherSession session) {
         Awaitility.setDefaultPollInterval(INTERVAL);
-        Awaitility.setDefaultTimeout(PATIENCE);
+        Awaitility.setDefaultTimeout(Deadlines.PATIENCE);
     }
 }
