@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.lite.LiteClient;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.remoting.code.RequestCode;
@@ -60,7 +61,7 @@ class TwoTenantsTest {
         }
     }
 
-    private final long seed = Long.getLong("tenants.seed", System.nanoTime());
+    private final long seed = Long.getLong("tenants.seed", TestSeed.get());
     private final Random random = new Random(seed);
     private BrokerFixture broker;
     private int sent;

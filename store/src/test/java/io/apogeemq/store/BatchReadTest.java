@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BatchReadTest {
     private static final int TAIL_ENTRIES = 8192;
 
-    private final long seed = System.nanoTime();
+    private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
     private final List<String> tags = new ArrayList<>(); // of queue 0, by offset
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.append.AppendOutcome;
@@ -39,7 +40,7 @@ class DispatchTwiceTest {
 
     @Test
     void givesTheSameQueuesAndTheSameIndex() throws IOException {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         Path root = directory.resolve("live");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.common.message.Message;
@@ -68,7 +69,7 @@ class PackedQueueTest {
     /** RocketMQ can be set to small files, whose size the store keeps. */
     @BeforeEach
     void openWithSmallFiles() throws IOException {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         random = new Random(seed);
         root = directory.resolve("store");

@@ -2,6 +2,7 @@ package io.apogeemq.broker.delay;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -25,7 +26,7 @@ class DueCountsTest {
     }
 
     private static void play(int maxCounters, long mostSecondsLate) {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         DueCounts counts = new DueCounts(maxCounters);

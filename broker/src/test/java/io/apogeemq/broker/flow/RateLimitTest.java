@@ -2,6 +2,7 @@ package io.apogeemq.broker.flow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.topic.Quota;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ class RateLimitTest {
 
     @Test
     void holdsTheStricterLimitUnderAnyLoad() {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int size : new int[] {10, 1000}) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.group.ConsumerGroups;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
@@ -22,7 +23,7 @@ class NoteRecordsTest {
 
     @Test
     void aNoteOfAnyLengthIsFoundByAKeyOfEachOfItsMessages() {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         var random = new Random(seed);
         for (int i = 0; i < 5000; i++) {
             long from = random.nextLong(1L << random.nextInt(1, 50));

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.code.RequestCode;
@@ -312,7 +313,7 @@ class KeyOrderTest extends WithOneBroker {
     /** Each pop gets exactly the first messages of the keys that nobody holds. */
     @Test
     void behavesLikeAListForEachKeyThroughRestarts(@TempDir Path directory) {
-        long seed = Long.getLong("keys.seed", System.nanoTime());
+        long seed = Long.getLong("keys.seed", TestSeed.get());
         System.out.println("seed " + seed);
         var random = new Random(seed);
         Map<Character, Deque<String>> open = new TreeMap<>();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.message.PropertyKeys;
@@ -120,7 +121,7 @@ class ShelfTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void withAnyTimesEachMessageIsFinishedOnceAndNoneComesEarly(boolean isByKey) {
-        long seed = Long.getLong("shelf.seed", System.nanoTime());
+        long seed = Long.getLong("shelf.seed", TestSeed.get());
         System.out.println("shelf.seed=" + seed);
         var random = new Random(seed);
         start(new BrokerFixture(directory, "maxPopLeasesPerGroup=" + MAILS), "");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaResponseHeader;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreFixture;
@@ -25,7 +26,7 @@ class LogComparisonTest {
 
     @TempDir private Path root;
 
-    private final long seed = System.nanoTime();
+    private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
     private MessageStore master;
     private MessageStore replica;

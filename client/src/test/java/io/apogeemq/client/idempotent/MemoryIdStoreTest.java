@@ -15,6 +15,7 @@ import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.examples.IdempotentExample;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import java.time.Duration;
@@ -37,7 +38,7 @@ class MemoryIdStoreTest {
 
     @Test
     void remembersTheMostRecentSuccessesOfAnyLength() throws InterruptedException {
-        long seed = new Random().nextLong();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         MemoryIdStore ids = new MemoryIdStore(20);

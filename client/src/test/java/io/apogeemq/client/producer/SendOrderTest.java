@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -95,7 +96,7 @@ class SendOrderTest {
 
     @Test
     void aSelectedQueueKeepsTheOrderOfAllKindsAndCalls() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         var random = new Random(seed);
         List<String> kinds = List.of("plain", "lite", "group", "priority");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import java.util.ArrayList;
@@ -117,7 +118,7 @@ class MemoryBudgetTest {
 
     @Test
     void randomChargesNeverPassALimitWithItsReserveAndAreAllReleased() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         List<Holding> pooled = Stream.of(Holding.values()).filter(Holding::isPooled).toList();

@@ -2,6 +2,7 @@ package io.apogeemq.common.concurrent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.TestSeed;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class HistogramTest {
 
     @Test
     void distancesCountLikeSingleValues() {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         var together = new Histogram(BOUNDS);

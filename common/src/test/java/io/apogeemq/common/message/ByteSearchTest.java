@@ -2,6 +2,7 @@ package io.apogeemq.common.message;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.TestSeed;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +12,7 @@ class ByteSearchTest {
 
     @Test
     void findsWhatASimpleLoopFinds() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         for (int round = 0; round < 20_000; round++) {
             byte[] bytes = new byte[random.nextInt(40)];

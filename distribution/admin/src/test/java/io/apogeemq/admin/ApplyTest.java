@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.topic.Retention;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
@@ -296,7 +297,7 @@ class ApplyTest {
 
     @Test
     void anyFilesSettleAtOnceNeverShrinkAndAreRebuiltFromTheExport() throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("ApplyTest -Dseed=" + seed);
         Random random = new Random(seed);
         for (int round = 0; round < 20; round++) {

@@ -11,6 +11,7 @@ import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.console.frame.Link;
@@ -198,7 +199,7 @@ class ConsoleSafetyTest {
 
     @Test
     void noParameterMakesItFail() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         var random = new Random(seed);
         List<String> names =

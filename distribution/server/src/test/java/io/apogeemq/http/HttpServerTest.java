@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,7 +110,7 @@ class HttpServerTest {
     @Test
     void answersOrClosesWhateverTheBytes() throws IOException {
         start(Duration.ofMillis(20));
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         var random = new Random(seed);
 

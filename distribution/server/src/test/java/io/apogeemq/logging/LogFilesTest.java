@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.access.AuditLog;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
@@ -54,7 +55,7 @@ class LogFilesTest {
 
     @Test
     void jsonLinesKeepAnyTextExactAndShowNoControlCharacter() throws Exception {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         String alphabet = "a订\"\\{},:\r\n\t\b\f\0\033\177\u0085\u009B\u2028\u202E";

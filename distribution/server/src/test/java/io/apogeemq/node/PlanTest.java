@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
@@ -309,7 +310,7 @@ class PlanTest {
 
     @Test
     void anyChangesEndWithAllCopiesAndNeverHaveFewer() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("PlanTest -Dseed=" + seed);
         var random = new Random(seed);
         for (int round = 0; round < Integer.getInteger("rounds", 60); round++) {

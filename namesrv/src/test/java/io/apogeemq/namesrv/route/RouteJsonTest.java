@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.route;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
@@ -15,7 +16,7 @@ class RouteJsonTest {
     private static final List<String> TEXTS =
             List.of("a", "b", "订单", "queueDatas", "\"queueDatas\":[]", "x\"brokerDatas");
 
-    private final long seed = new Random().nextLong();
+    private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.apogeemq.common.TestSeed;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -95,7 +96,7 @@ class GoldenFramesTest {
     @MethodSource("frames")
     void damageIsAlwaysHandled(Path file) throws IOException {
         byte[] recorded = Files.readAllBytes(file);
-        long seed = new Random().nextLong();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
 
         for (int round = 0; round < 200; round++) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.remoting.client.ClientConfig;
@@ -166,7 +167,7 @@ class HostilePeersTest {
 
     @Test
     void closesTheConnectionThatSendsGarbageAndNoOther() throws Exception {
-        long seed = new Random().nextLong();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         for (int i = 0; i < 50; i++) {

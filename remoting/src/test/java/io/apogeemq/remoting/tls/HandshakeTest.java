@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.transport.Channels;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -117,7 +118,7 @@ class HandshakeTest {
 
     @Test
     void aFloodOfHellosWithJunkDisturbsNobody() throws IOException {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         byte[] hello = JdkPeer.clientHello();
         try (var log = new CapturedLog();

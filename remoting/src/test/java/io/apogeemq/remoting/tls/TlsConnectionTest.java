@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.transport.EventLoops.Transport;
@@ -82,7 +83,7 @@ class TlsConnectionTest {
             value = Transport.class,
             names = {"AUTO", "NIO", "IO_URING"})
     void framesOfAnySizeArriveWhole(Transport transport) {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         Random random = new Random(seed);
         try (var port = new EchoPort(Map.of(), transport);
                 RemotingClient client = port.client(ClientTls.unverified())) {

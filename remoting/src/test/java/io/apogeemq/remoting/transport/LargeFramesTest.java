@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
@@ -38,7 +39,7 @@ class LargeFramesTest {
             names = {"AUTO", "NIO", "IO_URING"})
     void arriveIntactAndStaySoWhileTheyAreKept(Transport transport) throws Exception {
         assumeTrue(transport != Transport.IO_URING || IoUring.isAvailable());
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         ProcessorTable processors =

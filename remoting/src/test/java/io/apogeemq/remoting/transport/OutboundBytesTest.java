@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.command.FrameEncoder;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.transport.EventLoops.Transport;
@@ -43,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OutboundBytesTest {
     private static final int FRAMES = 600;
 
-    private final long seed = System.nanoTime();
+    private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
     private final List<byte[]> sent = new ArrayList<>();
     private final List<ByteBuf> given = new ArrayList<>();

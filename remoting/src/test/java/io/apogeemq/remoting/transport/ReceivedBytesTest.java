@@ -3,6 +3,7 @@ package io.apogeemq.remoting.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.remoting.command.FrameEncoder;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -102,7 +103,7 @@ class ReceivedBytesTest {
 
     @Test
     void findsEveryFrameWhereverTheStreamIsCut() {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         EmbeddedChannel channel = channel();

@@ -2,6 +2,7 @@ package io.apogeemq.store.commitlog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.TestSeed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class AlignedCrcTest {
     @Test
     void agreesWithTheJdkAtEveryLengthWhateverCameBefore() {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         byte[] bytes = new byte[2000];

@@ -3,6 +3,7 @@ package io.apogeemq.store.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.SampleStore;
@@ -40,7 +41,7 @@ class ReplicatedStoresTest {
                 "poison-lmq-5.4.0"
             })
     void aReplicaOfThePeersStoreHasTheSameQueues(String name) throws IOException {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("replicated store=" + name + " seed=" + seed);
         Random random = new Random(seed);
         StoreConfig of = config(SampleStore.unpack(name, directory));

@@ -3,6 +3,7 @@ package io.apogeemq.broker.filter.sql;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +16,7 @@ class GeneratedExpressionsTest {
     private static final int EXPRESSIONS = Boolean.getBoolean("nightly") ? 200_000 : 5_000;
     private static final int MESSAGES = 20;
 
-    private final long seed = Long.getLong("sql.seed", System.nanoTime());
+    private final long seed = Long.getLong("sql.seed", TestSeed.get());
     private final Random random = new Random(seed);
 
     @Test

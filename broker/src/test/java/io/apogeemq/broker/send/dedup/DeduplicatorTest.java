@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -156,7 +157,7 @@ class DeduplicatorTest {
 
     @Test
     void theCursorReadsExactlyTheBatchesThatTheStoreTakes() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("DeduplicatorTest -Dseed=" + seed);
         Random random = new Random(seed);
         byte[] whole = Sends.encodedBatch(new byte[3], "UNIQ_KEY=a", "UNIQ_KEY=b KEYS=k", "TAGS=t");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.ManualClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -27,7 +28,7 @@ class RecentKeysTest {
 
     @Test
     void knowsExactlyTheNewestEntriesAlsoWhenTheirNumbersPass32Bits() {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("RecentKeysTest -Dseed=" + seed);
         Random random = new Random(seed);
         long[] known = random.longs(60).map(it -> it & 0x3_0000_00FFL | 1).toArray(); // 4 buckets

@@ -12,6 +12,7 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.io.Crc;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.TopicConfig;
@@ -148,7 +149,7 @@ class BackupRunTest {
 
     @Test
     void noDamagedFileIsRestoredAndTheNextBackupRepairsTheLog() throws IOException {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         send(10);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
@@ -79,7 +80,7 @@ class FindingTest {
 
     @Test
     void aShellGetsEveryWordOfACommandAsItIs(@TempDir Path folder) throws Exception {
-        long seed = new Random().nextLong();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         String alphabet = "ab'\"\\$`(){}[]*?~#&|;<>!= %-";

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import java.io.IOException;
@@ -94,7 +95,7 @@ class MetadataFileTest {
 
     @Test
     void readsOrRefusesWhateverIsDamaged() throws IOException {
-        long seed = Long.getLong("seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("MetadataFileTest -Dseed=" + seed);
         Random random = new Random(seed);
         String characters = "[]{}\",:\\'-.0e tn/";

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.compress.BodyCodec;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
@@ -71,7 +72,7 @@ class BodyViewTest {
 
     @Test
     void showsAnyBodyWithoutLosingACharacter() {
-        long seed = Long.getLong("test.seed", System.nanoTime());
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         var random = new Random(seed);
         List<String> pieces =

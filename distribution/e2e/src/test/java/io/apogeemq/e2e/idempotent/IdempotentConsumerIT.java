@@ -11,6 +11,7 @@ import io.apogeemq.client.idempotent.IdempotentListener;
 import io.apogeemq.client.idempotent.JdbcIdStore;
 import io.apogeemq.client.idempotent.PostgresServer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.PropertyKeys;
@@ -104,7 +105,7 @@ class IdempotentConsumerIT {
 
     private void payThroughKills(String name, Database ledger, String url, int kills)
             throws Exception {
-        long seed = Long.getLong("payments.seed", new Random().nextLong());
+        long seed = Long.getLong("payments.seed", TestSeed.get());
         System.out.println("-Dpayments.seed=" + seed);
         Random random = new Random(seed);
         int portion = PAYMENTS / kills;

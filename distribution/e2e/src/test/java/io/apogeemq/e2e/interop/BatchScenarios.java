@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;
 import io.apogeemq.client.producer.SendReceipt;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
@@ -53,7 +54,7 @@ abstract class BatchScenarios {
 
     @Test
     void everyReceiptNamesThePlaceOfItsMessage() throws Exception {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         List<String> topics = List.of(clients.newTopic(QUEUES), clients.newTopic(1));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -160,7 +161,7 @@ class MemoryLimitsIT {
 
     @Test
     void usersTakeAllThatTheyGetAndThenSendEveryRequestInflated() {
-        long seed = Long.getLong("limits.seed", System.nanoTime());
+        long seed = Long.getLong("limits.seed", TestSeed.get());
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         List<User> hogs =

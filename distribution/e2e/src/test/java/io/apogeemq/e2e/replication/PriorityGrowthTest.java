@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.client.error.InvalidMessageException;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class PriorityGrowthTest extends TwoBrokerFixture {
     private static final int LEVELS = 4;
 
-    private final long seed = Long.getLong("priority.seed", System.nanoTime());
+    private final long seed = Long.getLong("priority.seed", TestSeed.get());
     private final Random random = new Random(seed);
     private final List<Integer> sent = new ArrayList<>();
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.Message;
@@ -43,7 +44,7 @@ class RollingDeploymentIT {
 
     private static final Path FOLDER = Install.folderFor(RollingDeploymentIT.class);
     private static final long SEED =
-            Long.getLong("deployment.seed", Nightly.IS_ON ? System.nanoTime() : 1);
+            Long.getLong("deployment.seed", TestSeed.get());
     private static final int ROUNDS =
             Integer.getInteger("deployment.rounds", Nightly.IS_ON ? 6 : 1);
     private static final List<String> TAGS = List.of("paid", "refunded", "sent", "lost");

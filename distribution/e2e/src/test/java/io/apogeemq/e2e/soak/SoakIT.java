@@ -2,6 +2,7 @@ package io.apogeemq.e2e.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class SoakIT {
     @Test
     void keepsEveryPromiseAndLeaksNothing() {
         long seed = Long.getLong("soak.seed", 0);
-        seed = seed == 0 ? System.nanoTime() : seed;
+        seed = seed == 0 ? TestSeed.get() : seed;
         say("soak.seed=" + seed + " soak.minutes=" + LENGTH.toMinutes() + " soak.rate=" + RATE);
         Faults faults = new Faults(new Random(seed), events);
         Set<String> threadsBefore = threads();

@@ -9,6 +9,7 @@ import io.apogeemq.admin.dledger.StoppedMember;
 import io.apogeemq.admin.dledger.StoreImport;
 import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.topic.TopicName;
@@ -353,7 +354,7 @@ class StoreImportTest {
         Files.delete(source.write().get(0));
         source.write("config/consumerOffset.json", "{\"offsetTable\":{\"orders@g\":{0:2}}}");
         List<Path> images = importWithImages();
-        long seed = Long.getLong("crash.seed", System.nanoTime());
+        long seed = Long.getLong("crash.seed", TestSeed.get());
         System.out.println("images=" + images.size() + " crash.seed=" + seed);
         Collections.shuffle(images, new Random(seed));
         String offsets = Files.readString(target.resolve("config/consumerOffset.json"));

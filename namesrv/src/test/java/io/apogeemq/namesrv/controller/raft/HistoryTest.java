@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ class HistoryTest {
     /** They are at different indexes, and some have loaded a snapshot of release 0.5. */
     @Test
     void membersWithOneLogNeverContradictEachOther() {
-        long seed = System.nanoTime();
+        long seed = TestSeed.get();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
         List<History> members = new ArrayList<>(List.of(History.EMPTY));

@@ -3,6 +3,7 @@ package io.apogeemq.remoting.protocol.lag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.admin.QueueProgress;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetBody;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The arithmetic of lag, and its way over the wire. */
 class LagBodiesTest {
-    private final long seed = Long.getLong("seed", System.nanoTime());
+    private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
 
     @Test

@@ -3,6 +3,7 @@ package io.apogeemq.remoting.protocol.redrive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.error.MqException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LetterStatesTest {
-    private static final long SEED = Long.getLong("seed", System.nanoTime());
+    private static final long SEED = TestSeed.get();
     private static final int LETTERS = 40;
 
     @ParameterizedTest
