@@ -1,6 +1,6 @@
 package io.apogeemq.client.idempotent;
 
-import static org.awaitility.Awaitility.await;
+import static io.apogeemq.common.Deadlines.awaitServers;
 
 import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
@@ -52,7 +52,7 @@ final class MariaDbServer implements AutoCloseable {
                         "--init-file=" + setup);
         stopper = new Thread(server::destroyForcibly, "stop-mariadb");
         Runtime.getRuntime().addShutdownHook(stopper);
-        await().atMost(TIMEOUT).until(this::isReady);
+        awaitServers().atMost(TIMEOUT).until(this::isReady);
     }
 
     private Process start(String program, String... arguments) throws IOException {

@@ -1,6 +1,6 @@
 package io.apogeemq.client.idempotent;
 
-import static org.awaitility.Awaitility.await;
+import static io.apogeemq.common.Deadlines.awaitServers;
 
 import io.apogeemq.remoting.server.TestPorts;
 import java.io.File;
@@ -55,7 +55,7 @@ public final class PostgresServer implements AutoCloseable {
                         "-D data -h 127.0.0.1 -c unix_socket_directories= -c fsync=off -p " + port);
         stopper = new Thread(server::destroy, "stop-postgres");
         Runtime.getRuntime().addShutdownHook(stopper);
-        await().atMost(TIMEOUT).until(this::isReady);
+        awaitServers().atMost(TIMEOUT).until(this::isReady);
     }
 
     private static Path programs() throws IOException {

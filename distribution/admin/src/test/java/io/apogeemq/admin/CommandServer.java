@@ -30,7 +30,7 @@ final class CommandServer {
                                 .resolve(),
                         Optional.empty());
         // It starts whether it could register or not.
-        Deadline.await(
+        Deadline.awaitServers(
                 () -> CommandLineRun.at(server, "clusterList").out().contains("broker-a"),
                 () -> "the NameServer does not know the broker");
         return server;

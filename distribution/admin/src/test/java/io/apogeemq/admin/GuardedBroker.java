@@ -46,7 +46,7 @@ final class GuardedBroker implements AutoCloseable {
                         0,
                         BrokerConfigKeys.SCHEMA.resolver().words(words).resolve(),
                         Optional.empty());
-        Deadline.await(
+        Deadline.awaitServers(
                 () -> run("clusterList").out().contains(name),
                 () -> "the NameServer does not know the broker");
         try (AdminClient admin =
@@ -90,7 +90,7 @@ final class GuardedBroker implements AutoCloseable {
     /** Creates the topic "orders", and waits for its route. */
     void createOrders() {
         done("updateTopic -t orders -c DefaultCluster");
-        Deadline.await(
+        Deadline.awaitServers(
                 () -> run("topicRoute -t orders").exitCode() == 0, () -> "no route of orders");
     }
 

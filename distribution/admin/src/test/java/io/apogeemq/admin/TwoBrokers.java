@@ -26,7 +26,7 @@ final class TwoBrokers implements AutoCloseable {
 
     void startSecond() {
         second = CommandServer.startSecond(first, home.resolve("b"), Optional.empty());
-        Deadline.await(
+        Deadline.awaitServers(
                 () -> run("clusterList").out().contains("broker-b"),
                 () -> "the NameServer does not know broker-b");
     }

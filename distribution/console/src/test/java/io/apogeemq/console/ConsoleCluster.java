@@ -139,7 +139,7 @@ public final class ConsoleCluster implements AutoCloseable {
         brokers.put(name, broker);
         broker.start();
         String address = all.get("brokerIP1").split("=", 2)[1] + ":" + broker.port();
-        Deadline.await(
+        Deadline.awaitServers(
                 () -> admin.cluster().brokerAt(address).isPresent(),
                 () -> "the NameServer does not know " + name);
         return address;
@@ -167,7 +167,7 @@ public final class ConsoleCluster implements AutoCloseable {
         List<BrokerNode> masters = admin.cluster().masters();
         var config = TopicConfig.of(topic, queues, queues, QueuePermission.READ_WRITE);
         masters.forEach(master -> admin.topics().update(master.address(), config));
-        Deadline.await(
+        Deadline.awaitServers(
                 () ->
                         admin.topics()
                                 .findRoute(topic)

@@ -97,7 +97,7 @@ public final class ApacheBroker implements AutoCloseable {
         command.addAll(program);
         OsProcess process =
                 OsProcess.start(name, folder, Map.of("ROCKETMQ_HOME", folder.toString()), command);
-        process.awaitLine(line -> line.contains(readyText), "that it has started");
+        process.awaitStart(line -> line.contains(readyText), "that it has started");
         return process;
     }
 
@@ -140,7 +140,7 @@ public final class ApacheBroker implements AutoCloseable {
                                 proxyProgram());
         // It may say that it has started some seconds before it registers.
         try (AdminClient admin = AdminClient.connect(nameServers)) {
-            Deadline.await(
+            Deadline.awaitServers(
                     () -> admin.cluster().brokerAt(address).isPresent(),
                     () -> "not registered: " + process);
         }

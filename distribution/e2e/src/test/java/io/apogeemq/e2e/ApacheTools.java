@@ -24,7 +24,7 @@ public final class ApacheTools implements AutoCloseable {
                                 "-cp",
                                 peer.clientClassPath(),
                                 "io.apogeemq.witness.Tools"));
-        process.awaitLine("@ready"::equals, "@ready");
+        process.awaitStart("@ready"::equals, "@ready");
     }
 
     /** Runs a command, its words separated by single spaces, and returns what it prints. */

@@ -52,7 +52,7 @@ public final class PeerProcess implements AutoCloseable {
                         folder,
                         Map.of("ROCKETMQ_HOME", folder.toString()),
                         command);
-        process.awaitLine("@ready"::equals, "@ready");
+        process.awaitStart("@ready"::equals, "@ready");
         return new PeerProcess(process, new ClientLog(home));
     }
 

@@ -215,11 +215,11 @@ public final class ServerProcess implements AutoCloseable {
                                 install.script(script).toString(),
                                 "-c",
                                 configFile.toString()));
-        process.awaitLine(
+        process.awaitStart(
                 line -> line.contains(" boot success. ") || line.endsWith(" startup successfully"),
                 "that it has started");
         if (hasGateway) {
-            process.awaitLine(line -> line.startsWith("gRPC endpoint"), "that it serves gRPC");
+            process.awaitStart(line -> line.startsWith("gRPC endpoint"), "that it serves gRPC");
         }
         return this;
     }

@@ -59,7 +59,7 @@ final class GatewayCluster implements AutoCloseable {
 
     String topic(TopicConfig topic, BrokerServer... masters) {
         Stream.of(masters).forEach(master -> admin.topics().update(master.address(), topic));
-        Deadline.await(
+        Deadline.awaitServers(
                 () ->
                         admin.topics()
                                 .findRoute(topic.topicName())

@@ -102,6 +102,14 @@ public final class OsProcess implements AutoCloseable {
         return List.copyOf(err);
     }
 
+    /** Waits for the line that ends a start. A slow start may get a second try, a failed one does not. */
+    public void awaitStart(Predicate<String> wanted, String description) {
+        Deadline.awaitServers(
+                () -> firstLine(0, wanted).isPresent() || hasEnded(),
+                () -> "no line " + description + " from " + this);
+        awaitLine(wanted, description);
+    }
+
     /** Waits for a line of standard output; fails when the process ends without it. */
     public String awaitLine(Predicate<String> wanted, String description) {
         return awaitLine(0, wanted, description);

@@ -43,7 +43,7 @@ public final class OurClients implements AutoCloseable {
     public String newTopic(int queues) {
         String topic = name("topic");
         try (AdminClient admin = AdminClient.connect(nameServers)) {
-            Deadline.await(
+            Deadline.awaitServers(
                     () -> !admin.cluster().brokers().isEmpty(),
                     () -> "no broker at " + nameServers);
             for (BrokerNode broker : admin.cluster().brokers()) {
@@ -52,7 +52,7 @@ public final class OurClients implements AutoCloseable {
                                 broker.address(),
                                 TopicConfig.of(topic, queues, queues, QueuePermission.READ_WRITE));
             }
-            Deadline.await(
+            Deadline.awaitServers(
                     () -> admin.topics().findRoute(topic).isPresent(),
                     () -> "no route of topic " + topic);
         }

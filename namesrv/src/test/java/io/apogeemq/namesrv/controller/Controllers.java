@@ -1,6 +1,6 @@
 package io.apogeemq.namesrv.controller;
 
-import static org.awaitility.Awaitility.await;
+import static io.apogeemq.common.Deadlines.awaitServers;
 
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.namesrv.controller.raft.RaftNode;
@@ -86,7 +86,7 @@ final class Controllers implements AutoCloseable {
 
     /** Id of the leader, once all running controllers agree and may vote. */
     String leader() {
-        await().atMost(Duration.ofSeconds(60))
+        awaitServers()
                 .until(
                         () ->
                                 running.keySet().stream()
@@ -95,7 +95,7 @@ final class Controllers implements AutoCloseable {
                                                         Files.exists(
                                                                 folder.resolve(id)
                                                                         .resolve("newcomer"))));
-        return await().atMost(Duration.ofSeconds(60))
+        return awaitServers()
                 .ignoreExceptions()
                 .until(
                         () -> {

@@ -1,6 +1,6 @@
 package io.apogeemq.namesrv.controller;
 
-import static org.awaitility.Awaitility.await;
+import static io.apogeemq.common.Deadlines.awaitServers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.remoting.client.ClientConfig;
@@ -173,7 +173,7 @@ final class FakeBroker implements AutoCloseable {
 
     /** Asks one controller after the other until the leader answers. */
     private RemotingCommand call(int code, CommandHeader header, byte[] body) {
-        return await().atMost(Duration.ofSeconds(60))
+        return awaitServers()
                 .ignoreExceptions()
                 .until(
                         () -> {

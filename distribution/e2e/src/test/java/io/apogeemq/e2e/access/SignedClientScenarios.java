@@ -69,7 +69,7 @@ abstract class SignedClientScenarios {
         allow("Topic:" + topic, Action.PUB, Action.SUB);
         allow("Topic:RMQ_SYS_TRACE_TOPIC", Action.PUB);
         allow("Group:" + group, Action.SUB);
-        Deadline.await(() -> admin.topics().findRoute(topic).isPresent(), () -> "no route");
+        Deadline.awaitServers(() -> admin.topics().findRoute(topic).isPresent(), () -> "no route");
     }
 
     @AfterEach

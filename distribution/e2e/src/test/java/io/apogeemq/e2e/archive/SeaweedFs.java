@@ -1,5 +1,7 @@
 package io.apogeemq.e2e.archive;
 
+import static io.apogeemq.common.Deadlines.awaitServers;
+
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.Programs;
 import io.apogeemq.remoting.server.TestPorts;
@@ -12,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
 
 /** SeaweedFS as an S3 server on loopback, with one user and one bucket. It calls nobody. */
 public final class SeaweedFs implements AutoCloseable {
@@ -82,7 +83,7 @@ public final class SeaweedFs implements AutoCloseable {
         process = OsProcess.start("weed", folder, Map.of(), command);
         try {
             // A bucket is a folder of the filer. Without a signature, S3 answers 403 once it is up.
-            Awaitility.await()
+            awaitServers()
                     .atMost(Duration.ofMinutes(2))
                     .ignoreExceptions()
                     .until(

@@ -127,7 +127,7 @@ public final class ElectedPair implements AutoCloseable {
     /** Waits for a state of the group at the controller, and returns the address of its master. */
     private String await(Predicate<SyncStateData.Group> wanted) {
         AtomicReference<SyncStateData.Group> last = new AtomicReference<>();
-        Deadline.await(
+        Deadline.awaitServers(
                 Duration.ofMillis(100),
                 () -> {
                     try {

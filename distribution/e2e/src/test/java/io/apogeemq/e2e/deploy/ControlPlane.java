@@ -57,7 +57,7 @@ final class ControlPlane {
 
         start(ETCD.formatted(etcd, "http://127.0.0.1:" + TestPorts.next()));
         OsProcess server = start(API_SERVER.formatted(etcd, port));
-        Deadline.await(
+        Deadline.awaitServers(
                 () -> stage.finish(words("kubectl get --raw=/readyz")).out().contains("ok"),
                 server::toString);
         start("kube-controller-manager" + ONLY_INSTANCE + CONTROLLERS);

@@ -113,7 +113,7 @@ final class Stage implements AutoCloseable {
 
     /** Waits until a server answers a GET with 200. */
     static void awaitOk(OsProcess server, String url) {
-        Deadline.await(() -> isOk(url), () -> "no 200 from " + url + ": " + server);
+        Deadline.awaitServers(() -> isOk(url), () -> "no 200 from " + url + ": " + server);
     }
 
     private static boolean isOk(String url) throws IOException {

@@ -77,12 +77,12 @@ final class Patient implements AutoCloseable {
 
     /** On the first master. */
     void createTopic(String topic, int queues) {
-        Deadline.await(() -> !admin.cluster().masters().isEmpty(), () -> "no master");
+        Deadline.awaitServers(() -> !admin.cluster().masters().isEmpty(), () -> "no master");
         createTopic(topic, queues, admin.cluster().masters().get(0).brokerName());
     }
 
     void createTopic(String topic, int queues, String brokerName) {
-        Deadline.await(
+        Deadline.awaitServers(
                 () ->
                         admin.cluster().masters().stream()
                                 .anyMatch(it -> it.brokerName().equals(brokerName)),
@@ -91,7 +91,7 @@ final class Patient implements AutoCloseable {
                 .update(
                         admin.cluster().master(brokerName).address(),
                         TopicConfig.named(topic).withQueueNums(queues, queues));
-        Deadline.await(
+        Deadline.awaitServers(
                 () -> admin.topics().findRoute(topic).isPresent(), () -> "no route of " + topic);
     }
 

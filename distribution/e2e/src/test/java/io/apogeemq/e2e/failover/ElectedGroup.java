@@ -119,7 +119,7 @@ final class ElectedGroup implements AutoCloseable {
     void awaitReady(ServerProcess broker) {
         int port = probePorts.get(brokers.indexOf(broker));
         URI probe = URI.create("http://" + broker.host().ip() + ":" + port + "/readyz");
-        Deadline.await(() -> answersOk(probe), () -> probe + " fails");
+        Deadline.awaitServers(() -> answersOk(probe), () -> probe + " fails");
     }
 
     private static boolean answersOk(URI uri) {
@@ -167,7 +167,7 @@ final class ElectedGroup implements AutoCloseable {
     /** Waits for a state of the group at the controller. */
     SyncStateData.Group await(String what, Predicate<SyncStateData.Group> wanted) {
         AtomicReference<SyncStateData.Group> last = new AtomicReference<>();
-        Deadline.await(
+        Deadline.awaitServers(
                 Duration.ofMillis(100),
                 () -> {
                     Optional<SyncStateData.Group> now = state();

@@ -74,7 +74,7 @@ final class Applications implements AutoCloseable {
                 .update(
                         admin.cluster().master(brokerName).address(),
                         TopicConfig.named(topic).withQueueNums(2, 2));
-        Deadline.await(
+        Deadline.awaitServers(
                 () -> admin.topics().findRoute(topic).isPresent(), () -> "no route of " + topic);
     }
 

@@ -88,14 +88,14 @@ final class MonitoredCluster implements AutoCloseable {
                                 folder.resolve("prometheus"),
                                 install.home(),
                                 List.copyOf(instances.values())));
-        Deadline.await(
+        Deadline.awaitServers(
                 () ->
                         admin.cluster().brokers().size() == 9
                                 && admin.cluster().masters().size() == 5,
                 () -> admin.cluster().brokers().toString());
         prometheus.awaitReady();
         // An alert knows a server only after its first scrape.
-        Deadline.await(
+        Deadline.awaitServers(
                 Duration.ofSeconds(1),
                 () -> prometheus.hasData("count(apogee_server_ready == 1) == " + instances.size()),
                 () -> "not all servers are scraped and ready");

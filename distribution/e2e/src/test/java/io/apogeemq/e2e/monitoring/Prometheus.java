@@ -68,7 +68,7 @@ final class Prometheus implements AutoCloseable {
     }
 
     void awaitReady() {
-        Deadline.await(() -> Http.get(port, "/-/ready").status() == 200, process::toString);
+        Deadline.awaitServers(() -> Http.get(port, "/-/ready").status() == 200, process::toString);
     }
 
     /** Whether the query has a result that is a number. */

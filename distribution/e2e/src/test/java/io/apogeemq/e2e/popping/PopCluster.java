@@ -37,7 +37,7 @@ final class PopCluster implements AutoCloseable {
         admin = AdminClient.connect(brokers.nameServers());
         clients = new OurClients(brokers.nameServers());
         producer = clients.producer();
-        Deadline.await(() -> admin.cluster().masters().size() == 2, () -> "no two masters");
+        Deadline.awaitServers(() -> admin.cluster().masters().size() == 2, () -> "no two masters");
     }
 
     BrokerGroup brokers() {
@@ -58,7 +58,7 @@ final class PopCluster implements AutoCloseable {
             brokers.admin(
                     "updateTopic", "-b", address, "-t", name, "-r", "" + queues, "-w", "" + queues);
         }
-        Deadline.await(
+        Deadline.awaitServers(
                 () ->
                         admin.topics()
                                 .findRoute(name)
@@ -83,7 +83,7 @@ final class PopCluster implements AutoCloseable {
         brokers.stop("b");
         String port = addresses.get(1).replaceFirst(".*:", "");
         brokers.start("b", "brokerName=b", "traceTopicEnable=true", "listenPort=" + port);
-        Deadline.await(() -> admin.cluster().masters().size() == 2, () -> "no two masters");
+        Deadline.awaitServers(() -> admin.cluster().masters().size() == 2, () -> "no two masters");
     }
 
     Set<String> send(String topic, int from, int to) {

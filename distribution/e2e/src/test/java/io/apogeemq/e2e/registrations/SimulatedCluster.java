@@ -49,7 +49,7 @@ final class SimulatedCluster implements AutoCloseable {
 
     /** Waits until routes have all brokers, and none of them was told that topics are left out. */
     void awaitRegistered() {
-        Deadline.await(
+        Deadline.awaitServers(
                 POLL,
                 () ->
                         brokers.stream().allMatch(SimulatedBroker::isRegistered)

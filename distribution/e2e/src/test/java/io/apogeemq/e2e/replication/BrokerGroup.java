@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.replication;
 
+import static io.apogeemq.common.Deadlines.awaitServers;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -306,7 +307,7 @@ public final class BrokerGroup implements AutoCloseable {
     /** Waits until the controller could elect the only slave of this master. */
     public void awaitSuccessor(BrokerServer master) {
         awaitMaster(master, 1);
-        await().atMost(Duration.ofSeconds(60))
+        awaitServers()
                 .until(
                         () ->
                                 admin("getSyncStateSet", "-a", controllerAddress(), "-b", "group")
@@ -314,7 +315,7 @@ public final class BrokerGroup implements AutoCloseable {
     }
 
     public void awaitMaster(BrokerServer broker, int slaves) {
-        await().atMost(Duration.ofSeconds(60))
+        awaitServers()
                 .ignoreExceptions()
                 .until(
                         () ->

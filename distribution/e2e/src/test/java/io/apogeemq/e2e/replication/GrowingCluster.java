@@ -79,7 +79,7 @@ final class GrowingCluster implements AutoCloseable {
                         broker,
                         Stream.concat(Stream.of("brokerName=" + broker), Stream.of(settings))
                                 .toArray(String[]::new));
-        Deadline.await(() -> server.registeredCount() == 1, () -> "not registered");
+        Deadline.awaitServers(() -> server.registeredCount() == 1, () -> "not registered");
     }
 
     FillingDisk disk(String broker) {
@@ -136,11 +136,11 @@ final class GrowingCluster implements AutoCloseable {
                 "electMaster -a %s -c Cluster -bn %s -b %d"
                         .formatted(servers.controllerAddress(), broker, next);
         // Refused until the slave is in sync.
-        Deadline.await(() -> exactly(line -> {}, election).exitCode() == 0, () -> "no election");
+        Deadline.awaitServers(() -> exactly(line -> {}, election).exitCode() == 0, () -> "no election");
         electedMasters.put(broker, next);
         var elected = servers.member(broker + next);
         servers.awaitMaster(elected, 1);
-        Deadline.await(() -> serves(broker, elected.address()), () -> "no new master");
+        Deadline.awaitServers(() -> serves(broker, elected.address()), () -> "no new master");
     }
 
     /** A failover may lose the last commits. After this, it loses none of those made so far. */

@@ -101,7 +101,7 @@ final class Takeover implements AutoCloseable {
     OsProcess startOurs(Path file) {
         OsProcess broker = script(file.getParent(), "mqbroker", "-c " + file.getFileName());
         ours.add(broker);
-        broker.awaitLine(line -> line.contains(" boot success. "), "that it has started");
+        broker.awaitStart(line -> line.contains(" boot success. "), "that it has started");
         return broker;
     }
 
@@ -134,7 +134,7 @@ final class Takeover implements AutoCloseable {
     }
 
     void awaitMaster(String address) {
-        Deadline.await(
+        Deadline.awaitServers(
                 () -> admin.cluster().brokerAt(address).filter(BrokerNode::isMaster).isPresent(),
                 () -> "registered: " + admin.cluster().brokers());
     }

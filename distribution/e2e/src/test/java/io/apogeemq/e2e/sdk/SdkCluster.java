@@ -60,7 +60,7 @@ abstract class SdkCluster implements AutoCloseable {
                             TopicConfig.of(name, queues, queues, QueuePermission.READ_WRITE),
                             "+message.type=" + type);
         }
-        Deadline.await(
+        Deadline.awaitServers(
                 () ->
                         admin().topics()
                                 .findRoute(name)

@@ -115,7 +115,7 @@ final class SecuredNodes extends SdkCluster {
         String dead = addresses().get(0);
         nodes.mqadmin("checkNodes --wait 180 --stop " + dead);
         nodes.process(dead).kill();
-        Deadline.await(
+        Deadline.awaitServers(
                 () -> masters().stream().filter(it -> !it.startsWith(dead + ':')).count() == 3,
                 () -> "no failover: " + masters());
         // A change is confirmed only when the set has given up on its dead member.

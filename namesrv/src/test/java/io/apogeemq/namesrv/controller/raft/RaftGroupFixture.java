@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.controller.raft;
 
+import static io.apogeemq.common.Deadlines.awaitServers;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -55,7 +56,7 @@ abstract class RaftGroupFixture {
 
     /** Waits until every running member has caught up and may vote. */
     void awaitVoters() {
-        await().atMost(LONG)
+        awaitServers()
                 .until(
                         () ->
                                 running.keySet().stream()
@@ -93,7 +94,7 @@ abstract class RaftGroupFixture {
     }
 
     String leaderId() {
-        return await().atMost(LONG)
+        return awaitServers()
                 .until(
                         () ->
                                 running.entrySet().stream()
@@ -110,7 +111,7 @@ abstract class RaftGroupFixture {
 
     /** The state, as the leader knows it; asks again while leaders change. */
     ControllerState confirmedState() {
-        return await().atMost(LONG)
+        return awaitServers()
                 .ignoreException(ExecutionException.class)
                 .until(() -> leader().node.confirmedState().get(), state -> true);
     }
