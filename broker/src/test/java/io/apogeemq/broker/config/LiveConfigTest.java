@@ -1,9 +1,9 @@
 package io.apogeemq.broker.config;
 
+import static io.apogeemq.common.Deadlines.assertFasterThan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.Clock;
@@ -115,7 +115,7 @@ class LiveConfigTest {
 
         for (Map<String, String> changes : List.of(oneHugeKey, manyKeys)) {
             ConfigException e =
-                    assertTimeout(
+                    assertFasterThan(
                             Duration.ofSeconds(30),
                             () -> assertThrows(ConfigException.class, () -> live.update(changes)));
             assertTrue(e.getMessage().length() < 100_000, "echoes what was sent");

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.lookup;
 
+import static io.apogeemq.common.Deadlines.assertFasterThan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
@@ -39,7 +39,7 @@ class FindProcessorTest {
             var search = new QueryMessageRequestHeader("T", "k", 64, 0, Long.MAX_VALUE, false, "");
 
             Answer answer =
-                    assertTimeout(TOOLS_WAIT, () -> broker.call(RequestCode.FIND_MESSAGES, search));
+                    assertFasterThan(TOOLS_WAIT, () -> broker.call(RequestCode.FIND_MESSAGES, search));
 
             assertEquals(
                     Collections.nCopies(64, "T"),

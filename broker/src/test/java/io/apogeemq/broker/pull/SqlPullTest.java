@@ -1,5 +1,6 @@
 package io.apogeemq.broker.pull;
 
+import static io.apogeemq.common.Deadlines.assertFasterThan;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -140,8 +141,8 @@ class SqlPullTest {
 
         assertEquals(ResponseCode.PULL_NOT_FOUND, answer.code());
         assertEquals(1, answer.number("nextBeginOffset"));
-        assertTrue(
-                Duration.ofNanos(System.nanoTime() - begin).toMillis() < 5000, "one wait, not two");
+        // One wait, not two.
+        assertFasterThan(Duration.ofSeconds(5), Duration.ofNanos(System.nanoTime() - begin));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.apogeemq.client.producer;
 
+import static io.apogeemq.common.Deadlines.assertFasterThan;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -211,7 +212,8 @@ class SendRetryTest {
                     assertThrows(SendFailedException.class, () -> producer.send(MESSAGE));
 
             long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-            assertTrue(tookMillis >= 390 && tookMillis < 5_000, () -> "took " + tookMillis);
+            assertTrue(tookMillis >= 390, () -> "took " + tookMillis);
+            assertFasterThan(Duration.ofSeconds(5), Duration.ofMillis(tookMillis));
             assertTrue(error.mayBeStored());
             assertInstanceOf(TimedOutException.class, error.getCause());
             assertTrue(error.getMessage().contains("was not finished within 400 ms"));

@@ -1,5 +1,6 @@
 package io.apogeemq.client.producer;
 
+import static io.apogeemq.common.Deadlines.assertFasterThan;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -190,7 +191,7 @@ class TraceWriterTest {
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
             await().until(() -> broker.sentBodies().size() == 20_001);
             await("traces were sent, and not answered").until(() -> !traceBroker.sends().isEmpty());
-            assertTrue(millis < 60_000, () -> "took " + millis + " ms");
+            assertFasterThan(Duration.ofSeconds(60), Duration.ofMillis(millis));
         }
     }
 

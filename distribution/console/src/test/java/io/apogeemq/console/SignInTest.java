@@ -1,9 +1,9 @@
 package io.apogeemq.console;
 
+import static io.apogeemq.common.Deadlines.assertFasterThan;
 import static io.apogeemq.console.ConsoleCluster.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.consumer.ConsumeResult;
@@ -352,7 +352,7 @@ class SignInTest {
             assertTrue(answered < 100, answered + " guesses were answered");
             assertEquals(
                     401,
-                    assertTimeout(Duration.ofSeconds(45), () -> http.post("/sign-in", "name=root"))
+                    assertFasterThan(Duration.ofSeconds(45), () -> http.post("/sign-in", "name=root"))
                             .statusCode());
         }
     }

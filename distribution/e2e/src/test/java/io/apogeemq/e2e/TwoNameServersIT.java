@@ -1,7 +1,7 @@
 package io.apogeemq.e2e;
 
+import static io.apogeemq.common.Deadlines.assertFasterThan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
@@ -89,6 +89,6 @@ class TwoNameServersIT {
                     () -> "the restarted NameServer does not know the broker");
         }
         Duration took = Duration.ofNanos(System.nanoTime() - start);
-        assertTrue(took.compareTo(LEARNS_WITHIN) < 0, "learned the broker after " + took);
+        assertFasterThan(LEARNS_WITHIN, took);
     }
 }

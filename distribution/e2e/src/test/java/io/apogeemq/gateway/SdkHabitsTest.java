@@ -1,5 +1,6 @@
 package io.apogeemq.gateway;
 
+import static io.apogeemq.common.Deadlines.assertFasterThan;
 import static io.apogeemq.gateway.Stubs.assertCode;
 import static io.apogeemq.gateway.Stubs.assertRefused;
 import static io.apogeemq.gateway.Stubs.bodies;
@@ -283,7 +284,8 @@ class SdkHabitsTest {
 
         long millis = Duration.ofNanos(System.nanoTime() - begin).toMillis();
         assertCode(Code.MESSAGE_NOT_FOUND, status);
-        assertTrue(millis >= 150 && millis < 15_000, () -> millis + " ms");
+        assertTrue(millis >= 150, () -> millis + " ms");
+        assertFasterThan(Duration.ofSeconds(15), Duration.ofMillis(millis));
     }
 
     /** Python's SDK waits for its settings for ever. */

@@ -1,12 +1,12 @@
 package io.apogeemq.monitoring;
 
+import static io.apogeemq.common.Deadlines.assertFasterThan;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.namesrv.NamesrvConfig;
@@ -101,7 +101,9 @@ class MonitoringPortTest {
         get("/readyz");
         port.beginStop();
 
-        assertTimeout(Duration.ofSeconds(8), () -> port.awaitBalancers(new CompletableFuture<>()));
+        long begin = System.nanoTime();
+        port.awaitBalancers(new CompletableFuture<>());
+        assertFasterThan(Duration.ofSeconds(8), Duration.ofNanos(System.nanoTime() - begin));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.scripts;
 
+import static io.apogeemq.common.Deadlines.assertFasterThan;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -298,7 +299,7 @@ class ScriptsIT {
             quickest = took.compareTo(quickest) < 0 ? took : quickest;
         }
 
-        assertTrue(quickest.compareTo(QUICK_STOP) <= 0, "took " + quickest);
+        assertFasterThan(QUICK_STOP, quickest);
         assertFalse(Files.exists(Path.of(storeOf("stopped"), "abort")), "not a clean stop");
     }
 
