@@ -1,11 +1,13 @@
 package io.apogeemq.broker;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.pull.PullConfig;
 import io.apogeemq.broker.registration.RegistrationConfig;
+import io.apogeemq.common.MissedDeadline;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.Clock;
@@ -39,9 +41,12 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -49,6 +54,11 @@ import java.util.stream.Stream;
 /** A broker on free ports with its files in the test's directory, and a client connected to it. */
 public final class BrokerFixture implements AutoCloseable {
     public static final int MAX_MESSAGE_BYTES = 512 * 1024;
+
+    /** Shorter than the tests' long polls of a minute, so that a lost wake-up is noticed. */
+    private static final Duration PARKED_WAIT = Duration.ofSeconds(30);
+
+    private static final Set<Integer> WAITS_FOR_MESSAGES = Set.of(RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE, RequestCode.POP_MESSAGE, RequestCode.POP_LITE_MESSAGE, RequestCode.NOTIFICATION);
 
     private final EventLoops loops = new EventLoops("test-io", 2, EventLoops.Transport.AUTO);
     private final RemotingClient client =
@@ -244,20 +254,33 @@ public final class BrokerFixture implements AutoCloseable {
 
     /** As {@link #callAsync(RemotingCommand)}, over the connection of another client. */
     public CompletableFuture<Answer> callAsync(RemotingClient from, RemotingCommand request) {
-        return from.call(address(), request, Duration.ofSeconds(30)).thenApply(Answer::of);
+        Duration timeout = WAITS_FOR_MESSAGES.contains(request.code()) ? PARKED_WAIT : PATIENCE;
+        return from.call(address(), request, timeout).thenApply(Answer::of);
     }
 
     public Answer call(RemotingCommand request) {
-        return get(callAsync(request));
+        return WAITS_FOR_MESSAGES.contains(request.code()) ? get(callAsync(request)) : answerTo(callAsync(request));
     }
 
     public Answer call(int code, CommandHeader header) {
         return call(RemotingCommand.request(code, header));
     }
 
+    private static Answer answerTo(CompletableFuture<Answer> call) {
+        try {
+            return call.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                throw new MissedDeadline("no answer within " + PATIENCE, e);
+            }
+            throw e;
+        }
+    }
+
+    /** The future may wait for a message, so a timeout is no {@link MissedDeadline}. */
     public static <T> T get(CompletableFuture<T> future) {
         try {
-            return future.get(30, TimeUnit.SECONDS);
+            return future.get(PARKED_WAIT.toSeconds(), TimeUnit.SECONDS);
         } catch (Exception e) {
             throw new AssertionError("no answer", e);
         }
@@ -309,7 +332,7 @@ public final class BrokerFixture implements AutoCloseable {
     }
 
     public Answer send(String topic, int queueId, String properties, byte[] body) {
-        return get(sendAsync(sendHeader(topic, queueId), properties, body));
+        return answerTo(sendAsync(sendHeader(topic, queueId), properties, body));
     }
 
     public Answer send(String topic, int queueId, String properties) {
@@ -388,13 +411,13 @@ public final class BrokerFixture implements AutoCloseable {
      * dispatch.
      */
     public void awaitVisible(String topic, int queueId, long maxOffset) {
-        await().atMost(20, TimeUnit.SECONDS).until(() -> maxOffset(topic, queueId) >= maxOffset);
+        await().atMost(PATIENCE).until(() -> maxOffset(topic, queueId) >= maxOffset);
     }
 
     /** Waits for the dispatch thread, which the index and the archive need. Consumers may see a message sooner. */
     public void awaitDispatched() {
         long end = Long.parseLong(status().get("commitLogMaxOffset"));
-        await().atMost(60, TimeUnit.SECONDS)
+        await().atMost(PATIENCE)
                 .until(
                         this::status,
                         rows ->

@@ -3,6 +3,8 @@ package io.apogeemq.namesrv;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Deadlines;
+import io.apogeemq.common.MissedDeadline;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.client.ClientConfig;
@@ -28,10 +30,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 
 /** A name server on a free port with a manual clock, and a client connected to it. */
 final class RunningNamesrv implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(10);
+    static final Duration TIMEOUT = Deadlines.PATIENCE;
 
     private final EventLoops loops = new EventLoops("test-io", 2, EventLoops.Transport.AUTO);
     private final ManualClock clock = new ManualClock();
@@ -115,8 +119,10 @@ final class RunningNamesrv implements AutoCloseable {
             } finally {
                 response.release();
             }
-        } catch (Exception e) {
-            throw new AssertionError("request " + code + " got no answer", e);
+        } catch (TimeoutException e) {
+            throw new MissedDeadline("request " + code + " got no answer", e);
+        } catch (ExecutionException | InterruptedException e) {
+            throw new IllegalStateException("request " + code + " got no answer", e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.apogeemq.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.MissedDeadline;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.server.StandaloneServer;
@@ -11,9 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** What one run of mqadmin printed and gave back. */
 public record CommandLineRun(int exitCode, String out, String err) {
+    private static final Pattern TIMED_OUT = Pattern.compile("(no response from '[^']*' to request -?\\d+|was not finished) within \\d+ ms");
+
 
     /** Runs mqadmin with an empty environment. */
     static CommandLineRun of(String... args) {
@@ -50,8 +54,16 @@ public record CommandLineRun(int exitCode, String out, String err) {
         return in(Map.of("NAMESRV_ADDR", server.nameServerAddress()), args);
     }
 
+    /** Fails with a {@link MissedDeadline} if the command has failed only because requests timed out. */
+    public void assertSucceeded() {
+        if (exitCode == 1 && !err.isEmpty() && err.lines().allMatch(TIMED_OUT.asPredicate())) {
+            throw new MissedDeadline(toString());
+        }
+        assertEquals(0, exitCode, this::toString);
+    }
+
     public static void assertDone(CommandLineRun run) {
-        assertEquals(0, run.exitCode(), run.err());
+        run.assertSucceeded();
         assertEquals("", run.err());
     }
 

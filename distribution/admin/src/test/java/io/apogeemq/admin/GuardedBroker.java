@@ -1,6 +1,5 @@
 package io.apogeemq.admin;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.client.admin.AdminClient;
@@ -83,7 +82,7 @@ final class GuardedBroker implements AutoCloseable {
     /** The output of a command that must succeed, with single blanks between its cells. */
     String done(String line) {
         CommandLineRun run = run(line);
-        assertEquals(0, run.exitCode(), run::toString);
+        run.assertSucceeded();
         return run.out().replaceAll(" +", " ");
     }
 

@@ -2,6 +2,7 @@ package io.apogeemq.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.MissedDeadline;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.json.JsonObject;
@@ -121,7 +122,9 @@ public record Http(String base, List<String> always) {
                             .get(Deadline.LONG.toSeconds(), TimeUnit.SECONDS);
             OPEN_API.ifPresent(file -> file.check(answer));
             return answer;
-        } catch (ExecutionException | TimeoutException | InterruptedException e) {
+        } catch (TimeoutException e) {
+            throw new MissedDeadline(request.build().uri() + " was not answered", e);
+        } catch (ExecutionException | InterruptedException e) {
             throw new AssertionError(request.build().uri() + " was not answered", e);
         }
     }

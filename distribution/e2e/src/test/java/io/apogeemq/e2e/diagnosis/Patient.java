@@ -1,6 +1,5 @@
 package io.apogeemq.e2e.diagnosis;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -64,14 +63,14 @@ final class Patient implements AutoCloseable {
 
     void operate(String line) {
         CommandLineRun run = run(line);
-        assertEquals(0, run.exitCode(), run::toString);
+        run.assertSucceeded();
     }
 
     /** Runs the command of a remedy, with no NameServer but the one that it names. */
     String paste(Finding finding) {
         CommandLineRun run =
                 CommandLineRun.in(Map.of(), finding.arguments().toArray(String[]::new));
-        assertEquals(0, run.exitCode(), run::toString);
+        run.assertSucceeded();
         return run.out();
     }
 

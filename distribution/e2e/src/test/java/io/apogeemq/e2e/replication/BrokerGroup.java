@@ -266,7 +266,7 @@ public final class BrokerGroup implements AutoCloseable {
     /** Runs a command of mqadmin that must succeed, and returns its output. */
     public String admin(String... words) {
         CommandLineRun run = CommandLineRun.in(Map.of("NAMESRV_ADDR", nameServers()), words);
-        assertEquals(0, run.exitCode(), run::toString);
+        run.assertSucceeded();
         return run.out();
     }
 

@@ -1,6 +1,5 @@
 package io.apogeemq.e2e.replication;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandLineRun;
@@ -180,13 +179,13 @@ final class GrowingCluster implements AutoCloseable {
 
     String run(Consumer<String> operator, String command) {
         CommandLineRun run = watched(operator, command);
-        assertEquals(0, run.exitCode(), run::toString);
+        run.assertSucceeded();
         return run.out();
     }
 
     String timeline(String messageId) {
         CommandLineRun run = exactly(line -> {}, "queryMsgTraceById -i " + messageId);
-        assertEquals(0, run.exitCode(), run::toString);
+        run.assertSucceeded();
         return run.out();
     }
 
