@@ -318,7 +318,7 @@ public final class Tenant implements AutoCloseable {
     }
 
     static <T> T eventually(Callable<T> look, Predicate<T> isReached) {
-        return await().atMost(Duration.ofSeconds(30))
+        return await()
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))

@@ -1,5 +1,6 @@
 package io.apogeemq.store;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static io.apogeemq.store.StoreFixture.append;
 import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.bodies;
@@ -28,21 +29,21 @@ class ConfirmedOffsetTest {
     void acknowledgementsAndConsumersWaitForReplicas(boolean isSync) {
         try (MessageStore store = open(isSync ? syncConfig(root) : config(root))) {
             long first = append(store, "t", 0, "one").physicalOffset();
-            store.confirmed().reach(store.offsets().max()).orTimeout(20, TimeUnit.SECONDS).join();
+            store.confirmed().reach(store.offsets().max()).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
             awaitDispatched(store);
 
             store.confirmUpTo(first);
             long end = append(store, "t", 0, "two").physicalOffset() + 1;
             long all = store.offsets().max();
             CompletableFuture<Void> acknowledged = store.confirmed().reach(all);
-            store.flushed().reach(all).orTimeout(20, TimeUnit.SECONDS).join();
+            store.flushed().reach(all).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
 
             assertEquals(end - 1, store.confirmed().value(), "it never goes back");
             assertFalse(acknowledged.isDone());
             assertEquals(List.of("one"), bodies(store, "t", 0, 0));
 
             store.confirmUpTo(all);
-            acknowledged.orTimeout(20, TimeUnit.SECONDS).join();
+            acknowledged.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
             awaitDispatched(store);
             assertEquals(List.of("one", "two"), bodies(store, "t", 0, 0));
         }

@@ -13,7 +13,6 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.RefusingFiles.Operation;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -37,7 +36,6 @@ class IndexTroubleTest {
             appendNumbered(store, 20, 60);
             StoreFixture.awaitDispatched(store);
             Awaitility.await()
-                    .atMost(20, TimeUnit.SECONDS)
                     .until(() -> store.stats().index().trouble().isPresent());
             assertInstanceOf(StoreState.Writable.class, store.state());
             assertEquals(60, store.maxOffset("t", 0));
@@ -61,7 +59,6 @@ class IndexTroubleTest {
             files.fail(Operation.FORCE_MAP, INDEX, "Input/output error");
             appendNumbered(store, 20, 30);
             Awaitility.await()
-                    .atMost(20, TimeUnit.SECONDS)
                     .until(() -> store.stats().index().failures() > 0);
             assertInstanceOf(StoreState.Writable.class, store.state());
 

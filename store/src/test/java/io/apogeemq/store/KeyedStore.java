@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
@@ -93,7 +92,6 @@ final class KeyedStore {
     static void awaitIndexed(MessageStore store) {
         StoreFixture.awaitDispatched(store);
         Awaitility.await()
-                .atMost(20, TimeUnit.SECONDS)
                 .until(() -> store.stats().index().lagBytes() == 0);
     }
 

@@ -1,5 +1,6 @@
 package io.apogeemq.store;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static io.apogeemq.store.StoreFixture.HOST;
 import static io.apogeemq.store.StoreFixture.bodies;
 import static io.apogeemq.store.StoreFixture.config;
@@ -424,7 +425,7 @@ class LightQueuesTest {
 
     private void checkpoint() {
         dispatch();
-        store.flush().orTimeout(20, TimeUnit.SECONDS).join();
+        store.flush().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
         clock.advanceMillis(Duration.ofHours(2).toMillis());
         loops.run("checkpoint");
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.store;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static io.apogeemq.store.StoreFixture.append;
 import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.batch;
@@ -317,7 +318,7 @@ class MessageStoreTest {
             long end = 0;
             for (int i = 0; i < 20; i++) {
                 end = append(store, "t", 0, "m" + i).endOffset();
-                store.flushed().reach(end).orTimeout(20, TimeUnit.SECONDS).join();
+                store.flushed().reach(end).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
             }
             awaitDispatched(store);
 

@@ -24,7 +24,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -317,7 +316,6 @@ class QueueFileDamageTest {
         awaitDispatched(store);
         long end = store.offsets().max();
         Awaitility.await()
-                .atMost(20, TimeUnit.SECONDS)
                 .until(
                         () ->
                                 longIn(root.resolve("checkpoint"), 272) == end

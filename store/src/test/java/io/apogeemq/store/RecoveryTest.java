@@ -94,7 +94,6 @@ class RecoveryTest {
             awaitDispatched(store);
             long end = store.offsets().max();
             Awaitility.await()
-                    .atMost(20, TimeUnit.SECONDS)
                     .until(() -> checkpointedOffset() == end);
             copyTree(live, crashed);
         }
@@ -433,7 +432,6 @@ class RecoveryTest {
             awaitDispatched(store);
             long end = store.offsets().max();
             Awaitility.await()
-                    .atMost(20, TimeUnit.SECONDS)
                     .until(() -> longIn("checkpoint", 272) == end);
             copyTree(live, crashed);
         }

@@ -1,5 +1,6 @@
 package io.apogeemq.store;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -125,7 +126,7 @@ public final class StoreFixture {
 
     /** Waits until everything appended is visible. */
     public static void awaitDispatched(MessageStore store) {
-        store.dispatched().reach(store.offsets().max()).orTimeout(20, TimeUnit.SECONDS).join();
+        store.dispatched().reach(store.offsets().max()).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     }
 
     public static ReadResult read(

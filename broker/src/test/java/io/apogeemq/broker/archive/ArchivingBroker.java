@@ -70,7 +70,7 @@ public final class ArchivingBroker implements AutoCloseable {
     }
 
     static void until(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(40)).pollInterval(Duration.ofMillis(20)).until(condition);
+        await().pollInterval(Duration.ofMillis(20)).until(condition);
     }
 
     static void succeeds(Answer answer) {

@@ -122,7 +122,6 @@ public final class FlowCalls {
     public static void until(Callable<Boolean> condition) {
         await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofSeconds(30))
                 .until(condition);
     }
 }

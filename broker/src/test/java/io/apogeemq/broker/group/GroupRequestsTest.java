@@ -1,5 +1,6 @@
 package io.apogeemq.broker.group;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -140,15 +141,15 @@ class GroupRequestsTest {
                         .build();
         try (RemotingClient first = newClient(listening)) {
             heartbeat(first, "c1", MessageModel.CLUSTERING);
-            notices.poll(5, TimeUnit.SECONDS); // of its own join
+            notices.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS); // of its own join
 
             RemotingClient second = newClient(ProcessorTable.NONE);
             heartbeat(second, "c2", MessageModel.CLUSTERING);
-            assertEquals("G", notices.poll(5, TimeUnit.SECONDS));
+            assertEquals("G", notices.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
             assertEquals(List.of("c1", "c2"), members("G"));
 
             second.close();
-            assertEquals("G", notices.poll(5, TimeUnit.SECONDS));
+            assertEquals("G", notices.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
             assertEquals(List.of("c1"), members("G"));
         }
     }

@@ -1,5 +1,7 @@
 package io.apogeemq.broker.send;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
+
 import io.apogeemq.remoting.command.FrameDecoder;
 import io.apogeemq.remoting.command.HeaderLayouts;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -18,7 +20,7 @@ import java.util.TreeSet;
  * socket.
  */
 record GoldenReply(byte[] request, int code, int version, Set<String> fieldNames) {
-    private static final int TIMEOUT_MILLIS = 20_000;
+    private static final int TIMEOUT_MILLIS = (int) PATIENCE.toMillis();
 
     static GoldenReply read(String name) {
         try {

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.send;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -200,7 +201,7 @@ class StoredMessagesTest {
 
             Set<String> places = new HashSet<>();
             for (CompletableFuture<Answer> send : sends) {
-                Answer answer = send.get(20, SECONDS);
+                Answer answer = send.get(PATIENCE.toSeconds(), SECONDS);
                 assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
                 places.add(
                         answer.fields().get("queueId") + "/" + answer.fields().get("queueOffset"));
@@ -266,7 +267,7 @@ class StoredMessagesTest {
             }
 
             for (CompletableFuture<Answer> send : sends) {
-                assertEquals(ResponseCode.SUCCESS, send.get(20, SECONDS).code());
+                assertEquals(ResponseCode.SUCCESS, send.get(PATIENCE.toSeconds(), SECONDS).code());
             }
 
             assertEquals(200, pull(broker, "S", 0, 0, 200).size());

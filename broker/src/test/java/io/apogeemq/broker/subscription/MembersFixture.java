@@ -166,7 +166,7 @@ abstract class MembersFixture {
     }
 
     static void awaitThat(BooleanSupplier condition) {
-        await().atMost(Duration.ofSeconds(20))
+        await()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .until(condition::getAsBoolean);

@@ -1,5 +1,7 @@
 package io.apogeemq.broker.transaction;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
+
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.common.message.MessageExt;
@@ -19,7 +21,6 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.Reply;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -69,7 +70,7 @@ final class TestProducer implements AutoCloseable {
                                 broker.address(),
                                 RemotingCommand.request(
                                         RequestCode.HEART_BEAT, CommandHeader.EMPTY, data.toJson()),
-                                Duration.ofSeconds(10)))
+                                PATIENCE))
                 .release();
         return this;
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.client.consumer;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,7 +25,6 @@ import io.apogeemq.remoting.protocol.admin.GetConsumerStatusRequestHeader;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetBody;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -216,7 +216,7 @@ class OperatorRequestsTest {
 
     private RemotingCommand ask(int code, RemotingCommand request) throws Exception {
         RemotingCommand response =
-                broker.anyClient().call(request, Duration.ofSeconds(5)).get(5, TimeUnit.SECONDS);
+                broker.anyClient().call(request, PATIENCE).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertEquals(ResponseCode.SUCCESS, response.code(), "answer to " + code);
         return response;
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.client.rebalance;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -98,7 +99,7 @@ class RebalancerTest {
                         Clock.SYSTEM)) {
             rebalancer.start(false);
 
-            assertTrue(group.rounds.await(10, TimeUnit.SECONDS));
+            assertTrue(group.rounds.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.apogeemq.common.concurrent;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -54,7 +55,7 @@ class BoundedExecutorTest {
                     });
             executor.execute(() -> threadName.complete(Thread.currentThread().getName()));
 
-            assertTrue(threadName.get(10, TimeUnit.SECONDS).startsWith("admin-"));
+            assertTrue(threadName.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).startsWith("admin-"));
         }
     }
 

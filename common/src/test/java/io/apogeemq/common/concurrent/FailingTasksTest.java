@@ -1,5 +1,6 @@
 package io.apogeemq.common.concurrent;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -68,7 +69,7 @@ class FailingTasksTest {
 
         try (Loop loop = tasks.watching(Loops.threads()).loop("save", broken, handled::complete)) {
             loop.start();
-            handled.get(30, TimeUnit.SECONDS);
+            handled.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         }
 
         assertEquals(

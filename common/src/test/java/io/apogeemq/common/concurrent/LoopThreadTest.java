@@ -1,5 +1,6 @@
 package io.apogeemq.common.concurrent;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,7 +45,7 @@ class LoopThreadTest {
                 thread.wake();
             }
 
-            assertTrue(all.await(20, TimeUnit.SECONDS));
+            assertTrue(all.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         }
     }
 
@@ -62,7 +63,7 @@ class LoopThreadTest {
                 long work = published.incrementAndGet();
                 thread.wakeWithin(10_000);
 
-                done.reach(work).orTimeout(20, TimeUnit.SECONDS).join();
+                done.reach(work).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
                 assertEquals(work, done.value());
             }
         }
@@ -84,7 +85,7 @@ class LoopThreadTest {
                 long work = published.incrementAndGet();
                 thread.wakeWithin(10_000);
 
-                done.reach(work).orTimeout(20, TimeUnit.SECONDS).join();
+                done.reach(work).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
                 assertEquals(work, done.value());
             }
         }
@@ -127,7 +128,7 @@ class LoopThreadTest {
             self.complete(thread);
             thread.start();
 
-            turnedAgain.orTimeout(20, TimeUnit.SECONDS).join();
+            turnedAgain.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
             assertTrue(turns.get() >= 2);
         }
     }
@@ -159,7 +160,7 @@ class LoopThreadTest {
 
         Loop thread = loops.loop("test-loop", turn, cause::complete).start();
 
-        assertEquals("broken", cause.orTimeout(20, TimeUnit.SECONDS).join().getMessage());
+        assertEquals("broken", cause.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join().getMessage());
         thread.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.apogeemq.common.concurrent;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -90,7 +91,7 @@ class OffsetWatermarkTest {
         }
 
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-                .orTimeout(20, TimeUnit.SECONDS)
+                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 }

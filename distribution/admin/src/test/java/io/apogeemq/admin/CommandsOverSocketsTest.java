@@ -15,7 +15,6 @@ import io.apogeemq.remoting.json.JsonArray;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.server.StandaloneServer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -337,7 +336,7 @@ class CommandsOverSocketsTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        Awaitility.await().atMost(Duration.ofSeconds(20)).untilAsserted(assertion);
+        Awaitility.await().untilAsserted(assertion);
     }
 
     private static List<JsonObject> objects(JsonArray array) {

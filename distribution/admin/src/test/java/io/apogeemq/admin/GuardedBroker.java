@@ -1,6 +1,8 @@
 package io.apogeemq.admin;
 
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
+
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Credentials;
@@ -49,7 +51,7 @@ final class GuardedBroker implements AutoCloseable {
                 () -> run("clusterList").out().contains(name),
                 () -> "the NameServer does not know the broker");
         try (AdminClient admin =
-                AdminClient.connect(nameServer(), new Credentials(ROOT, ROOT_SECRET))) {
+                AdminClient.connect(nameServer(), it -> it.credentials(new Credentials(ROOT, ROOT_SECRET)).requestTimeout(PATIENCE))) {
             address = admin.cluster().master(name).address();
         }
     }

@@ -382,7 +382,6 @@ class QueryMessageCommandsTest {
                         + outcome
                         + ", exceptionDesc=null]";
         Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
                 .untilAsserted(
                         () -> {
                             CommandLineRun run = run("queryMsgById", "-t", "Tracked", "-i", id);
@@ -441,7 +440,6 @@ class QueryMessageCommandsTest {
     /** Runs a query until the index has the message. */
     private static CommandLineRun awaitDone(String... args) {
         return Awaitility.await()
-                .atMost(Duration.ofSeconds(20))
                 .until(() -> run(args), it -> it.exitCode() == 0);
     }
 

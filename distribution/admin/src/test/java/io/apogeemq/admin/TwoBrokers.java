@@ -1,6 +1,7 @@
 package io.apogeemq.admin;
 
 import static io.apogeemq.admin.CommandLineRun.assertDone;
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,7 +44,7 @@ final class TwoBrokers implements AutoCloseable {
     }
 
     String address(String brokerName) {
-        try (AdminClient admin = AdminClient.connect(nameServer())) {
+        try (AdminClient admin = AdminClient.connect(nameServer(), it -> it.requestTimeout(PATIENCE))) {
             return admin.cluster().master(brokerName).address();
         }
     }

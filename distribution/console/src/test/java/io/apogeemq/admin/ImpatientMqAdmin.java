@@ -1,5 +1,7 @@
 package io.apogeemq.admin;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
+
 import io.apogeemq.admin.census.Census;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Credentials;
@@ -12,8 +14,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs mqadmin with a clock by which its wait for a missing replica set is over after the first pause. */
 public final class ImpatientMqAdmin {
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
-
     private ImpatientMqAdmin() {}
 
     /** Returns the exit code. Errors go to {@code out} too. */
@@ -28,7 +28,7 @@ public final class ImpatientMqAdmin {
                         nameServers,
                         it ->
                                 it.credentials(user)
-                                        .requestTimeout(REQUEST_TIMEOUT)
+                                        .requestTimeout(PATIENCE)
                                         .clock(new SkippingClock()))) {
             return MqAdmin.run(words, out, environment, client);
         }

@@ -1,5 +1,7 @@
 package io.apogeemq.console;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
+
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
@@ -75,7 +77,7 @@ public final class ConsoleCluster implements AutoCloseable {
                         nameServer.answerForNode(
                                 (request, reply) -> reply.succeedWith(it), Set.of()));
         nameServer.start();
-        this.admin = AdminClient.connect(nameServers(), isGuarded ? ROOT : Credentials.NONE);
+        this.admin = AdminClient.connect(nameServers(), it -> it.credentials(isGuarded ? ROOT : Credentials.NONE).requestTimeout(PATIENCE));
         startBroker("broker-a", settings);
         this.console = Console.start(ConsoleConfig.onLoopback(0), nameServers());
     }

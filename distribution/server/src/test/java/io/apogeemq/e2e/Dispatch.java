@@ -1,5 +1,7 @@
 package io.apogeemq.e2e;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
+
 import io.apogeemq.client.admin.AdminClient;
 
 /**
@@ -11,7 +13,7 @@ public final class Dispatch {
 
     /** Waits until every message that was acknowledged by now is in its queue, at every broker of ours. */
     public static void await(String nameServers) {
-        try (AdminClient admin = AdminClient.connect(nameServers)) {
+        try (AdminClient admin = AdminClient.connect(nameServers, it -> it.requestTimeout(PATIENCE))) {
             for (var broker : admin.cluster().masters()) {
                 Deadline.await(
                         () -> bytesBehind(admin, broker.address()).equals("0"),

@@ -1,5 +1,7 @@
 package io.apogeemq.e2e;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
+
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.consumer.PullConsumer;
@@ -12,7 +14,6 @@ import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -24,8 +25,6 @@ import java.util.function.UnaryOperator;
  * Confined to the test's thread.
  */
 public final class OurClients implements AutoCloseable {
-    private static final Duration SEND_TIMEOUT = Duration.ofSeconds(20);
-
     private final String nameServers;
     private final String unique = Long.toString(System.nanoTime(), Character.MAX_RADIX);
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
@@ -42,7 +41,7 @@ public final class OurClients implements AutoCloseable {
     /** Creates a topic on every broker and waits until the NameServers know it. */
     public String newTopic(int queues) {
         String topic = name("topic");
-        try (AdminClient admin = AdminClient.connect(nameServers)) {
+        try (AdminClient admin = AdminClient.connect(nameServers, it -> it.requestTimeout(PATIENCE))) {
             Deadline.awaitServers(
                     () -> !admin.cluster().brokers().isEmpty(),
                     () -> "no broker at " + nameServers);
@@ -70,7 +69,7 @@ public final class OurClients implements AutoCloseable {
                                 Producer.builder()
                                         .nameServers(nameServers)
                                         .group(name("producers"))
-                                        .sendTimeout(SEND_TIMEOUT))
+                                        .sendTimeout(PATIENCE))
                         .build());
     }
 
@@ -82,7 +81,7 @@ public final class OurClients implements AutoCloseable {
                                 Producer.builder()
                                         .nameServers(nameServers)
                                         .group(group)
-                                        .sendTimeout(SEND_TIMEOUT))
+                                        .sendTimeout(PATIENCE))
                         .checker(checker)
                         .build());
     }

@@ -1,6 +1,6 @@
 package io.apogeemq.testkit;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,7 +19,6 @@ import java.net.ConnectException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -32,16 +31,13 @@ class EmbeddedBrokerTest {
     @Test
     void takesTheLargestMessageAndLeavesNothingBehind() throws IOException {
         EmbeddedBroker broker = EmbeddedBroker.start();
-        try (broker;
-                Producer producer =
-                        Producer.builder()
-                                .nameServers(broker.nameServerAddress())
+        try (broker; Producer producer = Producer.builder().nameServers(broker.nameServerAddress())
                                 .group("shop")
                                 .noCompression()
-                                .sendTimeout(Duration.ofSeconds(30))
+                                .sendTimeout(PATIENCE)
                                 .build()) {
             producer.send(Message.builder("orders").keys("4711").body("paid").build());
-            await().atMost(30, SECONDS).until(() -> broker.messageCount("orders") == 1);
+            await().until(() -> broker.messageCount("orders") == 1);
             long bytes = bytesIn(broker.directory());
             assertTrue(bytes < 12 << 20, bytes + " bytes");
 
@@ -61,12 +57,11 @@ class EmbeddedBrokerTest {
     @Test
     void servesTlsAndLeavesNoThreadOfItBehind() throws InterruptedException {
         byte[] body = new byte[100_000];
-        Duration patience = Duration.ofSeconds(30);
         try (EmbeddedBroker broker = EmbeddedBroker.builder().topics("orders").start();
                 ClientConnections connections =
                         ClientConnections.builder()
                                 .nameServers(broker.nameServerAddress())
-                                .requestTimeout(patience)
+                                .requestTimeout(PATIENCE)
                                 .tls(ClientTls.unverified())
                                 .build();
                 Producer producer =
@@ -74,14 +69,14 @@ class EmbeddedBrokerTest {
                                 .connections(connections)
                                 .group("shop")
                                 .noCompression()
-                                .sendTimeout(patience)
+                                .sendTimeout(PATIENCE)
                                 .build();
                 PullConsumer consumer =
                         PullConsumer.builder().connections(connections).group("billing").build()) {
             consumer.assign(consumer.queuesOf("orders"));
             producer.send(Message.of("orders", body));
 
-            assertArrayEquals(body, consumer.poll(patience).get(0).body());
+            assertArrayEquals(body, consumer.poll(PATIENCE).get(0).body());
             assertTrue(addedThreads().stream().anyMatch(name -> name.startsWith("tls")));
         }
 
@@ -116,7 +111,7 @@ class EmbeddedBrokerTest {
     }
 
     private void awaitNoThreads() {
-        await().atMost(30, SECONDS)
+        await()
                 .pollInSameThread()
                 .untilAsserted(() -> assertEquals(List.of(), addedThreads()));
     }

@@ -103,7 +103,7 @@ class OutboundBytesTest {
                     }
                 }
             }
-            await().atMost(20, SECONDS)
+            await()
                     .until(() -> given.stream().allMatch(body -> body.refCnt() == 0));
             connection.close();
         }

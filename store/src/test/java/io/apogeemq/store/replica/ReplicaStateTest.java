@@ -1,5 +1,6 @@
 package io.apogeemq.store.replica;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static io.apogeemq.store.StoreFixture.append;
 import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.bodies;
@@ -37,7 +38,7 @@ class ReplicaStateTest {
             append(store, "t", 0, "new");
             awaitDispatched(store);
 
-            store.deleteTopicBelow("t", below).orTimeout(20, TimeUnit.SECONDS).join();
+            store.deleteTopicBelow("t", below).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
 
             isDeleted(store);
             assertEquals(Map.of("t", below), store.deletedTopics());
@@ -63,7 +64,7 @@ class ReplicaStateTest {
             long below = append(store, "other", 0, "kept").physicalOffset();
             end = append(store, "t", 0, "new").physicalOffset();
             awaitDispatched(store);
-            store.deleteTopicBelow("t", below).orTimeout(20, TimeUnit.SECONDS).join();
+            store.deleteTopicBelow("t", below).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
             copyTree(root.resolve("store"), root.resolve("cut"));
         }
         new ClosedStore(config(root.resolve("cut")), StoreFiles.onDisk()).truncate(end);
@@ -85,7 +86,7 @@ class ReplicaStateTest {
             below = append(store, "t", 0, "new").physicalOffset();
         }
         try (MessageStore store = open(config(root.resolve("store")))) {
-            store.deleteTopicBelow("t", below).orTimeout(20, TimeUnit.SECONDS).join();
+            store.deleteTopicBelow("t", below).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
             copyTree(root.resolve("store"), root.resolve("killed"));
         }
         Path file = root.resolve("killed/consumequeue/t/0/00000000000000000000");

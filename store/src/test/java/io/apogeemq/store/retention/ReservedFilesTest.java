@@ -1,5 +1,6 @@
 package io.apogeemq.store.retention;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -148,15 +149,15 @@ class ReservedFilesTest {
 
         mayEnd.countDown();
 
-        assertTrue(growth.get(10, TimeUnit.SECONDS));
-        assertTrue(givenUp.get(10, TimeUnit.SECONDS));
+        assertTrue(growth.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+        assertTrue(givenUp.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         assertFalse(gate.grow(() -> Files.createFile(root.resolve("never"))));
         assertFalse(Files.exists(root.resolve("never")));
     }
 
     private static void join(CountDownLatch latch) {
         try {
-            assertTrue(latch.await(10, TimeUnit.SECONDS));
+            assertTrue(latch.await(PATIENCE.toSeconds(), TimeUnit.SECONDS));
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

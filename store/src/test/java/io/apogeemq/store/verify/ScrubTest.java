@@ -14,7 +14,6 @@ import io.apogeemq.store.StoreConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -97,7 +96,6 @@ class ScrubTest {
             store.deleteTopic("t1").join();
 
             Awaitility.await()
-                    .atMost(20, TimeUnit.SECONDS)
                     .until(() -> !store.scrub().status().isRunning());
             ScrubStatus status = store.scrub().status();
             assertTrue(status.isComplete(), status.problem());
@@ -127,7 +125,6 @@ class ScrubTest {
             fill(store, 100);
 
             Awaitility.await()
-                    .atMost(10, TimeUnit.SECONDS)
                     .until(() -> store.scrub().status().run() >= 3);
         }
     }
@@ -149,7 +146,6 @@ class ScrubTest {
     private static ScrubStatus verify(MessageStore store) {
         long run = store.scrub().verifyNow(UNBOUNDED);
         Awaitility.await()
-                .atMost(20, TimeUnit.SECONDS)
                 .until(
                         () -> {
                             ScrubStatus now = store.scrub().status();

@@ -1,5 +1,7 @@
 package io.apogeemq.admin.setup;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
+
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
 import io.apogeemq.node.Plan;
@@ -32,7 +34,6 @@ import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.ConnectionOptions;
 import io.apogeemq.remoting.transport.EventLoops;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -160,7 +161,7 @@ final class ScriptedNodes implements AutoCloseable {
         var copy =
                 RemotingCommand.request(
                         request.code(), request.fields().copy(), request.bodyBytes());
-        client.call(masters.get(1), copy, Duration.ofSeconds(30))
+        client.call(masters.get(1), copy, PATIENCE)
                 .thenApply(Response::take)
                 .thenAccept(
                         it ->

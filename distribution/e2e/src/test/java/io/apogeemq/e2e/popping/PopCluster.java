@@ -1,5 +1,7 @@
 package io.apogeemq.e2e.popping;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
+
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.consumer.PullConsumer;
@@ -19,8 +21,6 @@ import java.util.Set;
 
 /** Two masters in this process, "a" and "b". A test's topic and group have the same name. */
 final class PopCluster implements AutoCloseable {
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
-
     private final BrokerGroup brokers;
     private final List<String> addresses = new ArrayList<>();
     private final List<ClientConnections> connections = new ArrayList<>();
@@ -34,7 +34,7 @@ final class PopCluster implements AutoCloseable {
             addresses.add(
                     brokers.start(name, "brokerName=" + name, "traceTopicEnable=true").address());
         }
-        admin = AdminClient.connect(brokers.nameServers());
+        admin = AdminClient.connect(brokers.nameServers(), it -> it.requestTimeout(PATIENCE));
         clients = new OurClients(brokers.nameServers());
         producer = clients.producer();
         Deadline.awaitServers(() -> admin.cluster().masters().size() == 2, () -> "no two masters");
@@ -121,7 +121,7 @@ final class PopCluster implements AutoCloseable {
         connections.add(
                 ClientConnections.builder()
                         .nameServers(brokers.nameServers())
-                        .requestTimeout(REQUEST_TIMEOUT)
+                        .requestTimeout(PATIENCE)
                         .build());
         return connections.get(connections.size() - 1);
     }

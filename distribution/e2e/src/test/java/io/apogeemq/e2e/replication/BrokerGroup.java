@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.replication;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static io.apogeemq.common.Deadlines.awaitServers;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -299,7 +300,7 @@ public final class BrokerGroup implements AutoCloseable {
 
     /** A send is answered before its message is in its queue. This waits until all are there. */
     public void awaitDispatched(BrokerServer broker) {
-        await().atMost(Duration.ofSeconds(60))
+        await().atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .until(() -> rows(broker).get("dispatchBehindBytes").equals("0"));
     }
@@ -355,7 +356,7 @@ public final class BrokerGroup implements AutoCloseable {
             sum +=
                     end != UNCONFIRMED
                             ? end
-                            : await().atMost(Duration.ofSeconds(60))
+                            : await().atMost(PATIENCE)
                                     .until(() -> maxOffset(broker, queue), it -> it != UNCONFIRMED);
         }
         return sum;
@@ -414,7 +415,7 @@ public final class BrokerGroup implements AutoCloseable {
 
     private byte[] askNameServer(int requestCode, CommandHeader header) {
         RemotingCommand request = RemotingCommand.request(requestCode, header);
-        RemotingCommand answer = client.call(nameServers(), request, Duration.ofSeconds(10)).join();
+        RemotingCommand answer = client.call(nameServers(), request, PATIENCE).join();
         try {
             return answer.bodyBytes();
         } finally {
@@ -435,7 +436,7 @@ public final class BrokerGroup implements AutoCloseable {
                         RequestCode.HEART_BEAT,
                         CommandHeader.EMPTY,
                         heartbeat.getBytes(StandardCharsets.UTF_8));
-        client.call(broker.address(), request, Duration.ofSeconds(10)).join().release();
+        client.call(broker.address(), request, PATIENCE).join().release();
     }
 
     /** The members of a consumer group, as JSON. */
@@ -496,7 +497,7 @@ public final class BrokerGroup implements AutoCloseable {
     }
 
     private <T> T call(String address, RemotingCommand request, Function<RemotingCommand, T> read) {
-        RemotingCommand answer = client.call(address, request, Duration.ofSeconds(10)).join();
+        RemotingCommand answer = client.call(address, request, PATIENCE).join();
         try {
             return read.apply(answer);
         } finally {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Deadlines;
 import io.apogeemq.namesrv.controller.model.Answer;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.namesrv.controller.model.ControllerState;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members of one Raft group, on real ports and files. */
 abstract class RaftGroupFixture {
-    static final Duration LONG = Duration.ofSeconds(60);
+    static final Duration LONG = Deadlines.PATIENCE;
 
     @TempDir Path folder;
     final SortedMap<String, String> peers = new TreeMap<>();
