@@ -19,6 +19,10 @@ import java.util.stream.Stream;
  * brokers, one that they don't know, and one that does not run.
  */
 public final class ControlledCluster implements AutoCloseable {
+    // A busy machine must not change what the pages show.
+    private static final String NO_ELECTION = "controllerHeartBeatTimeoutMills=60000";
+    private static final String NO_DROPPED_SLAVE = "haMaxTimeSlaveNotCatchup=1m";
+
     private final EventLoops loops = new EventLoops("test-io", 1, EventLoops.Transport.AUTO);
     private final Map<String, ControllerServer> controllers = new HashMap<>();
     private final NamesrvServer unknown;
@@ -60,11 +64,11 @@ public final class ControlledCluster implements AutoCloseable {
                         + addresses.get(1); // the third is found through these
         cluster =
                 new ConsoleCluster(
-                        home, "enableControllerMode=true", named, "listenPort=" + TestPorts.next());
+                        home, "enableControllerMode=true", NO_ELECTION, NO_DROPPED_SLAVE, named, "listenPort=" + TestPorts.next());
         cluster.startBroker(
                 "second",
                 "brokerName=broker-a",
-                "enableControllerMode=true",
+                "enableControllerMode=true", NO_ELECTION, NO_DROPPED_SLAVE,
                 named,
                 "listenPort=" + TestPorts.next());
         String nameServers =
@@ -90,7 +94,7 @@ public final class ControlledCluster implements AutoCloseable {
         cluster.startBroker(
                 "third",
                 "brokerName=broker-b",
-                "enableControllerMode=true",
+                "enableControllerMode=true", NO_ELECTION, NO_DROPPED_SLAVE,
                 "controllerAddr=" + unnamedController,
                 "listenPort=" + TestPorts.next());
     }

@@ -37,7 +37,7 @@ record Settings(Map<String, String> values) {
 
     /** A busy machine must not cause an election, or drop a slave. */
     static final Settings PATIENT =
-            NONE.with("controllerHeartBeatTimeoutMills", "30000")
+            NONE.with("controllerHeartBeatTimeoutMills", "60000")
                     .with("haMaxTimeSlaveNotCatchup", "1m");
 
     Settings with(String key, String value) {

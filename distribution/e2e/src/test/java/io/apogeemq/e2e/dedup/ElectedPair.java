@@ -46,7 +46,7 @@ public final class ElectedPair implements AutoCloseable {
                         "true",
                         // A kill ends the connection. A busy machine must cause no election.
                         "controllerHeartBeatTimeoutMills",
-                        "30000",
+                        "60000",
                         "controllerAddr",
                         controller.address(),
                         "brokerIP2",

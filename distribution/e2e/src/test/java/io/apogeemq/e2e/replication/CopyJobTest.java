@@ -53,7 +53,7 @@ class CopyJobTest {
     private static final int CLOSED = 0;
     private static final int SLOW = 10;
     private static final String PATIENT =
-            "controllerHeartBeatTimeoutMills=30000"; // no needless election
+            "controllerHeartBeatTimeoutMills=60000"; // no needless election
 
     @TempDir Path directory;
     private BrokerGroup group;

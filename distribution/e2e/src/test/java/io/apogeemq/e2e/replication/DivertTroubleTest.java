@@ -93,7 +93,7 @@ class DivertTroubleTest {
 
     @Test
     void goesOnAfterAFailoverWithBothGroupsInPlace() {
-        String patient = "controllerHeartBeatTimeoutMills=30000"; // no needless election
+        String patient = "controllerHeartBeatTimeoutMills=60000"; // no needless election
         broker = group.startElected("a", patient);
         group.awaitMaster(broker, 0);
         group.startElected("b", patient);

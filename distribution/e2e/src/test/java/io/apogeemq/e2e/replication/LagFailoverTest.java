@@ -29,7 +29,7 @@ class LagFailoverTest {
     private static final String[] SETTINGS = {
         "messageDelayLevel=1h",
         "mappedFileSizeTimerLog=" + AgedStore.TIMER_FILE_BYTES,
-        "controllerHeartBeatTimeoutMills=30000"
+        "controllerHeartBeatTimeoutMills=60000"
     };
 
     @TempDir Path directory;

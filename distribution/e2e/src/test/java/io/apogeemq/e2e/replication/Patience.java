@@ -10,7 +10,7 @@ public final class Patience {
     public static String[] with(String... settings) {
         return Stream.concat(
                         Stream.of(
-                                "controllerHeartBeatTimeoutMills=30000",
+                                "controllerHeartBeatTimeoutMills=60000",
                                 "haMaxTimeSlaveNotCatchup=1m"),
                         Stream.of(settings))
                 .toArray(String[]::new);
