@@ -1,5 +1,6 @@
 package io.apogeemq.client.connection;
 
+import static io.apogeemq.common.Deadlines.PATIENCE;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -50,6 +51,10 @@ class RouteCacheTest {
     }
 
     private ClientConnections connect(String nameServers) {
+        return ClientConnections.builder().nameServers(nameServers).requestTimeout(PATIENCE).build();
+    }
+
+    private ClientConnections connectImpatiently(String nameServers) {
         return ClientConnections.builder()
                 .nameServers(nameServers)
                 .requestTimeout(Duration.ofSeconds(1))
@@ -62,7 +67,7 @@ class RouteCacheTest {
 
     private static NoRouteException noRoute(CompletableFuture<TopicRoute> future) {
         ExecutionException error =
-                assertThrows(ExecutionException.class, () -> future.get(10, SECONDS));
+                assertThrows(ExecutionException.class, () -> future.get(PATIENCE.toSeconds(), SECONDS));
         return assertInstanceOf(NoRouteException.class, error.getCause());
     }
 
@@ -80,7 +85,7 @@ class RouteCacheTest {
             one.answerHeld("orders");
 
             for (CompletableFuture<TopicRoute> route : all) {
-                assertEquals(4, route.get(5, SECONDS).publishQueues().size());
+                assertEquals(4, route.get(PATIENCE.toSeconds(), SECONDS).publishQueues().size());
             }
             assertEquals(1, one.routeRequests());
         }
@@ -98,7 +103,7 @@ class RouteCacheTest {
             first.cancel(false);
             one.answerHeld("orders");
 
-            assertEquals("orders", second.get(5, SECONDS).topic());
+            assertEquals("orders", second.get(PATIENCE.toSeconds(), SECONDS).topic());
         }
     }
 
@@ -107,13 +112,13 @@ class RouteCacheTest {
         one.addTopic("orders", 4, a);
         two.addTopic("orders", 4, a);
         try (ClientConnections connections = connect(both())) {
-            connections.routes().route("orders").get(5, SECONDS);
+            connections.routes().route("orders").get(PATIENCE.toSeconds(), SECONDS);
             FakeNameServer used = one.routeRequests() > 0 ? one : two;
             FakeNameServer other = used == one ? two : one;
             used.close();
             other.addTopic("later", 2, b);
 
-            assertEquals("later", connections.routes().route("later").get(5, SECONDS).topic());
+            assertEquals("later", connections.routes().route("later").get(PATIENCE.toSeconds(), SECONDS).topic());
         }
     }
 
@@ -122,16 +127,16 @@ class RouteCacheTest {
         one.addTopic("orders", 4, a);
         two.addTopic("orders", 4, a);
         one.beSilent(true);
-        try (ClientConnections connections = connect(both())) {
+        try (ClientConnections connections = connectImpatiently(both())) {
             for (int i = 0; i < 3; i++) {
-                connections.routes().refresh("orders").get(5, SECONDS);
+ connections.routes().refresh("orders").get(5, SECONDS);
             }
             assertTrue(one.routeRequests() <= 1, "stays with the one that answers");
         }
         one.beSilent(false);
         one.refuseWith(ResponseCode.SYSTEM_ERROR);
         try (ClientConnections connections = connect(both())) {
-            assertEquals("orders", connections.routes().route("orders").get(5, SECONDS).topic());
+            assertEquals("orders", connections.routes().route("orders").get(PATIENCE.toSeconds(), SECONDS).topic());
         }
     }
 
@@ -140,13 +145,13 @@ class RouteCacheTest {
         one.addTopic("orders", 4, a, b);
         try (ClientConnections connections = connect(one.address())) {
             RouteCache routes = connections.routes();
-            routes.route("orders").get(5, SECONDS);
+            routes.route("orders").get(PATIENCE.toSeconds(), SECONDS);
             await().until(
                             () ->
                                     one.routeRequests()
                                             > 1); // the next regular one comes in 30 seconds
             one.addTopic("orders", 4, a);
-            await().until(() -> routes.refresh("orders").get(5, SECONDS).brokers().size() == 1);
+            await().until(() -> routes.refresh("orders").get(PATIENCE.toSeconds(), SECONDS).brokers().size() == 1);
 
             one.addTopic("orders", 4, a, b);
 
@@ -160,7 +165,7 @@ class RouteCacheTest {
         for (int i = 0; i < 4; i++) { // whichever comes first
             try (ClientConnections connections = connect(both())) {
                 assertEquals(
-                        "orders", connections.routes().route("orders").get(5, SECONDS).topic());
+                        "orders", connections.routes().route("orders").get(PATIENCE.toSeconds(), SECONDS).topic());
             }
         }
     }
@@ -169,16 +174,16 @@ class RouteCacheTest {
     void keepsAKnownRouteWhileNameServersFailOrHaveForgottenIt() throws Exception {
         one.addTopic("orders", 4, a);
         try (ClientConnections connections = connect(one.address())) {
-            connections.routes().route("orders").get(5, SECONDS);
+            connections.routes().route("orders").get(PATIENCE.toSeconds(), SECONDS);
 
             one.removeTopic("orders");
             assertEquals(
                     4,
-                    connections.routes().refresh("orders").get(5, SECONDS).publishQueues().size());
+                    connections.routes().refresh("orders").get(PATIENCE.toSeconds(), SECONDS).publishQueues().size());
             one.close();
             assertEquals(
                     4,
-                    connections.routes().refresh("orders").get(5, SECONDS).publishQueues().size());
+                    connections.routes().refresh("orders").get(PATIENCE.toSeconds(), SECONDS).publishQueues().size());
         }
     }
 
@@ -192,8 +197,8 @@ class RouteCacheTest {
                         .routeRefreshInterval(Duration.ofMillis(20))
                         .build()) {
             RouteCache routes = connections.routes();
-            routes.route("orders").get(5, SECONDS);
-            routes.routeForSending("new").get(5, SECONDS);
+            routes.route("orders").get(PATIENCE.toSeconds(), SECONDS);
+            routes.routeForSending("new").get(PATIENCE.toSeconds(), SECONDS);
 
             one.removeTopic("orders");
             one.addTopic("TBW102", 4, b);
@@ -202,7 +207,7 @@ class RouteCacheTest {
                 await().until(
                                 () ->
                                         routes.refreshForSending(topic)
-                                                .get(5, SECONDS)
+                                                .get(PATIENCE.toSeconds(), SECONDS)
                                                 .masterAddress("broker-b")
                                                 .isPresent());
             }
@@ -219,7 +224,7 @@ class RouteCacheTest {
                         .routeRefreshInterval(Duration.ofMillis(50))
                         .build()) {
             Registration listening = connections.routes().onChange(heard::add);
-            connections.routes().route("orders").get(5, SECONDS);
+            connections.routes().route("orders").get(PATIENCE.toSeconds(), SECONDS);
             one.addTopic("orders", 4, a, b);
 
             await().until(() -> heard.size() == 2);
@@ -236,7 +241,7 @@ class RouteCacheTest {
         two.beSilent(true);
         String gone = one.address();
         one.close();
-        try (ClientConnections connections = connect(both())) {
+        try (ClientConnections connections = connectImpatiently(both())) {
             NoRouteException error = noRoute(connections.routes().route("orders"));
 
             assertEquals(NoRouteException.Kind.NAME_SERVERS_UNREACHABLE, error.kind());
@@ -282,7 +287,7 @@ class RouteCacheTest {
                         .nameServers(one.address())
                         .routeRefreshInterval(Duration.ofMillis(50))
                         .build()) {
-            TopicRoute template = connections.routes().routeForSending("new").get(5, SECONDS);
+            TopicRoute template = connections.routes().routeForSending("new").get(PATIENCE.toSeconds(), SECONDS);
             assertTrue(template.isTemplate());
             assertEquals(8, template.publishQueues().size());
             assertTrue(connections.routes().cached("new").isEmpty(), "consumers do not see it");

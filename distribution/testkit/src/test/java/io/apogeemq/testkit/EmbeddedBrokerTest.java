@@ -31,7 +31,8 @@ class EmbeddedBrokerTest {
     @Test
     void takesTheLargestMessageAndLeavesNothingBehind() throws IOException {
         EmbeddedBroker broker = EmbeddedBroker.start();
-        try (broker; Producer producer = Producer.builder().nameServers(broker.nameServerAddress())
+        try (broker; ClientConnections connections = ClientConnections.builder().nameServers(broker.nameServerAddress()).requestTimeout(PATIENCE).build();
+ Producer producer = Producer.builder().connections(connections)
                                 .group("shop")
                                 .noCompression()
                                 .sendTimeout(PATIENCE)
