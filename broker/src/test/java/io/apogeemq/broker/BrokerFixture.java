@@ -58,7 +58,13 @@ public final class BrokerFixture implements AutoCloseable {
     /** Shorter than the tests' long polls of a minute, so that a lost wake-up is noticed. */
     private static final Duration PARKED_WAIT = Duration.ofSeconds(30);
 
-    private static final Set<Integer> WAITS_FOR_MESSAGES = Set.of(RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE, RequestCode.POP_MESSAGE, RequestCode.POP_LITE_MESSAGE, RequestCode.NOTIFICATION);
+    private static final Set<Integer> WAITS_FOR_MESSAGES =
+            Set.of(
+                    RequestCode.PULL_MESSAGE,
+                    RequestCode.LITE_PULL_MESSAGE,
+                    RequestCode.POP_MESSAGE,
+                    RequestCode.POP_LITE_MESSAGE,
+                    RequestCode.NOTIFICATION);
 
     private final EventLoops loops = new EventLoops("test-io", 2, EventLoops.Transport.AUTO);
     private final RemotingClient client =
@@ -259,7 +265,9 @@ public final class BrokerFixture implements AutoCloseable {
     }
 
     public Answer call(RemotingCommand request) {
-        return WAITS_FOR_MESSAGES.contains(request.code()) ? get(callAsync(request)) : answerTo(callAsync(request));
+        return WAITS_FOR_MESSAGES.contains(request.code())
+                ? get(callAsync(request))
+                : answerTo(callAsync(request));
     }
 
     public Answer call(int code, CommandHeader header) {

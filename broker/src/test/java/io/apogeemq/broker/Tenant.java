@@ -318,8 +318,7 @@ public final class Tenant implements AutoCloseable {
     }
 
     static <T> T eventually(Callable<T> look, Predicate<T> isReached) {
-        return await()
-                .pollInSameThread()
+        return await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(10))
                 .until(look, isReached);

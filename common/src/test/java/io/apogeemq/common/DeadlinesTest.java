@@ -30,13 +30,16 @@ class DeadlinesTest {
     void aPlainWaitKeepsItsOwnTimeout() {
         awaitServers().until(() -> true);
 
-        assertThrows(ConditionTimeoutException.class, () -> await().atMost(SHORT).until(() -> false));
+        assertThrows(
+                ConditionTimeoutException.class, () -> await().atMost(SHORT).until(() -> false));
     }
 
     @Test
     void aFailedAssertionIsNoMissedDeadline() {
         assertThrows(AssertionFailedError.class, () -> awaitServers().until(() -> fail("lost")));
-        assertThrows(AssertionFailedError.class, () -> assertFasterThan(Duration.ZERO, () -> fail("lost")));
+        assertThrows(
+                AssertionFailedError.class,
+                () -> assertFasterThan(Duration.ZERO, () -> fail("lost")));
     }
 
     @Test

@@ -17,8 +17,14 @@ public final class FixedSeeds implements AroundPropertyHook {
     }
 
     @Override
-    public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {
-        long seed = context.attributes().seed().map(Long::parseLong).map(TestSeed::orElse).orElseGet(TestSeed::get);
+    public PropertyExecutionResult aroundProperty(
+            PropertyLifecycleContext context, PropertyExecutor property) {
+        long seed =
+                context.attributes()
+                        .seed()
+                        .map(Long::parseLong)
+                        .map(TestSeed::orElse)
+                        .orElseGet(TestSeed::get);
         context.attributes().setSeed(Long.toString(seed));
         return property.execute();
     }

@@ -29,7 +29,8 @@ class FixedSeedsTest {
     /** Only a hook can see which seed jqwik has used. */
     static final class CheckSeed implements AroundPropertyHook {
         @Override
-        public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {
+        public PropertyExecutionResult aroundProperty(
+                PropertyLifecycleContext context, PropertyExecutor property) {
             PropertyExecutionResult result = property.execute();
             long expected = ((FixedSeedsTest) context.testInstance()).expectedSeed;
             assertEquals(Optional.of(Long.toString(expected)), result.seed());

@@ -29,7 +29,10 @@ class ConfirmedOffsetTest {
     void acknowledgementsAndConsumersWaitForReplicas(boolean isSync) {
         try (MessageStore store = open(isSync ? syncConfig(root) : config(root))) {
             long first = append(store, "t", 0, "one").physicalOffset();
-            store.confirmed().reach(store.offsets().max()).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+            store.confirmed()
+                    .reach(store.offsets().max())
+                    .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .join();
             awaitDispatched(store);
 
             store.confirmUpTo(first);

@@ -35,8 +35,7 @@ class IndexTroubleTest {
 
             appendNumbered(store, 20, 60);
             StoreFixture.awaitDispatched(store);
-            Awaitility.await()
-                    .until(() -> store.stats().index().trouble().isPresent());
+            Awaitility.await().until(() -> store.stats().index().trouble().isPresent());
             assertInstanceOf(StoreState.Writable.class, store.state());
             assertEquals(60, store.maxOffset("t", 0));
             assertTrue(store.stats().index().lagBytes() > 0);
@@ -58,8 +57,7 @@ class IndexTroubleTest {
             awaitIndexed(store);
             files.fail(Operation.FORCE_MAP, INDEX, "Input/output error");
             appendNumbered(store, 20, 30);
-            Awaitility.await()
-                    .until(() -> store.stats().index().failures() > 0);
+            Awaitility.await().until(() -> store.stats().index().failures() > 0);
             assertInstanceOf(StoreState.Writable.class, store.state());
 
             files.heal();

@@ -91,8 +91,7 @@ final class KeyedStore {
     /** Waits until everything appended can be found. */
     static void awaitIndexed(MessageStore store) {
         StoreFixture.awaitDispatched(store);
-        Awaitility.await()
-                .until(() -> store.stats().index().lagBytes() == 0);
+        Awaitility.await().until(() -> store.stats().index().lagBytes() == 0);
     }
 
     /** Messages m0, m1 ... of topic t: unique key ID and the number, keys k and key and the number. */

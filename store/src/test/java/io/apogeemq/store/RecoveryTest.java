@@ -93,8 +93,7 @@ class RecoveryTest {
             appendAll(store, 0, 500);
             awaitDispatched(store);
             long end = store.offsets().max();
-            Awaitility.await()
-                    .until(() -> checkpointedOffset() == end);
+            Awaitility.await().until(() -> checkpointedOffset() == end);
             copyTree(live, crashed);
         }
 
@@ -431,8 +430,7 @@ class RecoveryTest {
             append(store, "t", 0, "lost too");
             awaitDispatched(store);
             long end = store.offsets().max();
-            Awaitility.await()
-                    .until(() -> longIn("checkpoint", 272) == end);
+            Awaitility.await().until(() -> longIn("checkpoint", 272) == end);
             copyTree(live, crashed);
         }
         Files.deleteIfExists(crashed.resolve("commitlog/00000000000000131072"));

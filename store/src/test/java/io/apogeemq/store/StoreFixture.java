@@ -126,7 +126,10 @@ public final class StoreFixture {
 
     /** Waits until everything appended is visible. */
     public static void awaitDispatched(MessageStore store) {
-        store.dispatched().reach(store.offsets().max()).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+        store.dispatched()
+                .reach(store.offsets().max())
+                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .join();
     }
 
     public static ReadResult read(

@@ -120,8 +120,6 @@ public final class FlowCalls {
     }
 
     public static void until(Callable<Boolean> condition) {
-        await().pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(10))
-                .until(condition);
+        await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(10)).until(condition);
     }
 }

@@ -39,7 +39,8 @@ class FindProcessorTest {
             var search = new QueryMessageRequestHeader("T", "k", 64, 0, Long.MAX_VALUE, false, "");
 
             Answer answer =
-                    assertFasterThan(TOOLS_WAIT, () -> broker.call(RequestCode.FIND_MESSAGES, search));
+                    assertFasterThan(
+                            TOOLS_WAIT, () -> broker.call(RequestCode.FIND_MESSAGES, search));
 
             assertEquals(
                     Collections.nCopies(64, "T"),

@@ -166,8 +166,7 @@ abstract class MembersFixture {
     }
 
     static void awaitThat(BooleanSupplier condition) {
-        await()
-                .pollDelay(Duration.ZERO)
+        await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .until(condition::getAsBoolean);
     }

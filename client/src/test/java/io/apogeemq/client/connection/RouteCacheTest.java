@@ -51,7 +51,10 @@ class RouteCacheTest {
     }
 
     private ClientConnections connect(String nameServers) {
-        return ClientConnections.builder().nameServers(nameServers).requestTimeout(PATIENCE).build();
+        return ClientConnections.builder()
+                .nameServers(nameServers)
+                .requestTimeout(PATIENCE)
+                .build();
     }
 
     private ClientConnections connectImpatiently(String nameServers) {
@@ -67,7 +70,8 @@ class RouteCacheTest {
 
     private static NoRouteException noRoute(CompletableFuture<TopicRoute> future) {
         ExecutionException error =
-                assertThrows(ExecutionException.class, () -> future.get(PATIENCE.toSeconds(), SECONDS));
+                assertThrows(
+                        ExecutionException.class, () -> future.get(PATIENCE.toSeconds(), SECONDS));
         return assertInstanceOf(NoRouteException.class, error.getCause());
     }
 
@@ -118,7 +122,9 @@ class RouteCacheTest {
             used.close();
             other.addTopic("later", 2, b);
 
-            assertEquals("later", connections.routes().route("later").get(PATIENCE.toSeconds(), SECONDS).topic());
+            assertEquals(
+                    "later",
+                    connections.routes().route("later").get(PATIENCE.toSeconds(), SECONDS).topic());
         }
     }
 
@@ -129,14 +135,20 @@ class RouteCacheTest {
         one.beSilent(true);
         try (ClientConnections connections = connectImpatiently(both())) {
             for (int i = 0; i < 3; i++) {
- connections.routes().refresh("orders").get(5, SECONDS);
+                connections.routes().refresh("orders").get(5, SECONDS);
             }
             assertTrue(one.routeRequests() <= 1, "stays with the one that answers");
         }
         one.beSilent(false);
         one.refuseWith(ResponseCode.SYSTEM_ERROR);
         try (ClientConnections connections = connect(both())) {
-            assertEquals("orders", connections.routes().route("orders").get(PATIENCE.toSeconds(), SECONDS).topic());
+            assertEquals(
+                    "orders",
+                    connections
+                            .routes()
+                            .route("orders")
+                            .get(PATIENCE.toSeconds(), SECONDS)
+                            .topic());
         }
     }
 
@@ -151,7 +163,13 @@ class RouteCacheTest {
                                     one.routeRequests()
                                             > 1); // the next regular one comes in 30 seconds
             one.addTopic("orders", 4, a);
-            await().until(() -> routes.refresh("orders").get(PATIENCE.toSeconds(), SECONDS).brokers().size() == 1);
+            await().until(
+                            () ->
+                                    routes.refresh("orders")
+                                                    .get(PATIENCE.toSeconds(), SECONDS)
+                                                    .brokers()
+                                                    .size()
+                                            == 1);
 
             one.addTopic("orders", 4, a, b);
 
@@ -165,7 +183,12 @@ class RouteCacheTest {
         for (int i = 0; i < 4; i++) { // whichever comes first
             try (ClientConnections connections = connect(both())) {
                 assertEquals(
-                        "orders", connections.routes().route("orders").get(PATIENCE.toSeconds(), SECONDS).topic());
+                        "orders",
+                        connections
+                                .routes()
+                                .route("orders")
+                                .get(PATIENCE.toSeconds(), SECONDS)
+                                .topic());
             }
         }
     }
@@ -179,11 +202,21 @@ class RouteCacheTest {
             one.removeTopic("orders");
             assertEquals(
                     4,
-                    connections.routes().refresh("orders").get(PATIENCE.toSeconds(), SECONDS).publishQueues().size());
+                    connections
+                            .routes()
+                            .refresh("orders")
+                            .get(PATIENCE.toSeconds(), SECONDS)
+                            .publishQueues()
+                            .size());
             one.close();
             assertEquals(
                     4,
-                    connections.routes().refresh("orders").get(PATIENCE.toSeconds(), SECONDS).publishQueues().size());
+                    connections
+                            .routes()
+                            .refresh("orders")
+                            .get(PATIENCE.toSeconds(), SECONDS)
+                            .publishQueues()
+                            .size());
         }
     }
 
@@ -287,7 +320,8 @@ class RouteCacheTest {
                         .nameServers(one.address())
                         .routeRefreshInterval(Duration.ofMillis(50))
                         .build()) {
-            TopicRoute template = connections.routes().routeForSending("new").get(PATIENCE.toSeconds(), SECONDS);
+            TopicRoute template =
+                    connections.routes().routeForSending("new").get(PATIENCE.toSeconds(), SECONDS);
             assertTrue(template.isTemplate());
             assertEquals(8, template.publishQueues().size());
             assertTrue(connections.routes().cached("new").isEmpty(), "consumers do not see it");

@@ -216,7 +216,9 @@ class OperatorRequestsTest {
 
     private RemotingCommand ask(int code, RemotingCommand request) throws Exception {
         RemotingCommand response =
-                broker.anyClient().call(request, PATIENCE).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                broker.anyClient()
+                        .call(request, PATIENCE)
+                        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertEquals(ResponseCode.SUCCESS, response.code(), "answer to " + code);
         return response;
     }

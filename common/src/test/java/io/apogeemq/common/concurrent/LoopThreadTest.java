@@ -160,7 +160,9 @@ class LoopThreadTest {
 
         Loop thread = loops.loop("test-loop", turn, cause::complete).start();
 
-        assertEquals("broken", cause.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join().getMessage());
+        assertEquals(
+                "broken",
+                cause.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join().getMessage());
         thread.close();
     }
 }

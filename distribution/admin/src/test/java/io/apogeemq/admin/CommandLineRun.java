@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 
 /** What one run of mqadmin printed and gave back. */
 public record CommandLineRun(int exitCode, String out, String err) {
-    private static final Pattern TIMED_OUT = Pattern.compile("(no response from '[^']*' to request -?\\d+|was not finished) within \\d+ ms");
-
+    private static final Pattern TIMED_OUT =
+            Pattern.compile(
+                    "(no response from '[^']*' to request -?\\d+|was not finished) within \\d+ ms");
 
     /** Runs mqadmin with an empty environment. */
     static CommandLineRun of(String... args) {

@@ -1,6 +1,5 @@
 package io.apogeemq.admin;
 
-
 import static io.apogeemq.common.Deadlines.PATIENCE;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
@@ -51,7 +50,11 @@ final class GuardedBroker implements AutoCloseable {
                 () -> run("clusterList").out().contains(name),
                 () -> "the NameServer does not know the broker");
         try (AdminClient admin =
-                AdminClient.connect(nameServer(), it -> it.credentials(new Credentials(ROOT, ROOT_SECRET)).requestTimeout(PATIENCE))) {
+                AdminClient.connect(
+                        nameServer(),
+                        it ->
+                                it.credentials(new Credentials(ROOT, ROOT_SECRET))
+                                        .requestTimeout(PATIENCE))) {
             address = admin.cluster().master(name).address();
         }
     }

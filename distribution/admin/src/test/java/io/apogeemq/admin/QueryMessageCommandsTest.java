@@ -439,8 +439,7 @@ class QueryMessageCommandsTest {
 
     /** Runs a query until the index has the message. */
     private static CommandLineRun awaitDone(String... args) {
-        return Awaitility.await()
-                .until(() -> run(args), it -> it.exitCode() == 0);
+        return Awaitility.await().until(() -> run(args), it -> it.exitCode() == 0);
     }
 
     private static CommandLineRun run(String... args) {

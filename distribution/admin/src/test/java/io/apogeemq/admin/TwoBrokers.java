@@ -44,7 +44,8 @@ final class TwoBrokers implements AutoCloseable {
     }
 
     String address(String brokerName) {
-        try (AdminClient admin = AdminClient.connect(nameServer(), it -> it.requestTimeout(PATIENCE))) {
+        try (AdminClient admin =
+                AdminClient.connect(nameServer(), it -> it.requestTimeout(PATIENCE))) {
             return admin.cluster().master(brokerName).address();
         }
     }

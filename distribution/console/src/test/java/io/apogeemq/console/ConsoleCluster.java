@@ -77,7 +77,12 @@ public final class ConsoleCluster implements AutoCloseable {
                         nameServer.answerForNode(
                                 (request, reply) -> reply.succeedWith(it), Set.of()));
         nameServer.start();
-        this.admin = AdminClient.connect(nameServers(), it -> it.credentials(isGuarded ? ROOT : Credentials.NONE).requestTimeout(PATIENCE));
+        this.admin =
+                AdminClient.connect(
+                        nameServers(),
+                        it ->
+                                it.credentials(isGuarded ? ROOT : Credentials.NONE)
+                                        .requestTimeout(PATIENCE));
         startBroker("broker-a", settings);
         this.console = Console.start(ConsoleConfig.onLoopback(0), nameServers());
     }

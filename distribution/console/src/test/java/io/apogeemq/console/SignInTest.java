@@ -352,7 +352,9 @@ class SignInTest {
             assertTrue(answered < 100, answered + " guesses were answered");
             assertEquals(
                     401,
-                    assertFasterThan(Duration.ofSeconds(45), () -> http.post("/sign-in", "name=root"))
+                    assertFasterThan(
+                                    Duration.ofSeconds(45),
+                                    () -> http.post("/sign-in", "name=root"))
                             .statusCode());
         }
     }

@@ -34,7 +34,8 @@ public final class Deadline {
     }
 
     /** The same at a fixed interval. */
-    public static void awaitServers(Duration poll, Callable<Boolean> condition, Supplier<String> otherwise) {
+    public static void awaitServers(
+            Duration poll, Callable<Boolean> condition, Supplier<String> otherwise) {
         await(new FixedPollInterval(poll), condition, otherwise, MissedDeadline::new);
     }
 
@@ -53,7 +54,10 @@ public final class Deadline {
     }
 
     private static void await(
-            PollInterval poll, Callable<Boolean> condition, Supplier<String> otherwise, BiFunction<String, Throwable, AssertionError> failure) {
+            PollInterval poll,
+            Callable<Boolean> condition,
+            Supplier<String> otherwise,
+            BiFunction<String, Throwable, AssertionError> failure) {
         try {
             Awaitility.await().atMost(LONG).pollInterval(poll).until(condition);
         } catch (ConditionTimeoutException e) {

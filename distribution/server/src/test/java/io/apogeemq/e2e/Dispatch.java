@@ -13,7 +13,8 @@ public final class Dispatch {
 
     /** Waits until every message that was acknowledged by now is in its queue, at every broker of ours. */
     public static void await(String nameServers) {
-        try (AdminClient admin = AdminClient.connect(nameServers, it -> it.requestTimeout(PATIENCE))) {
+        try (AdminClient admin =
+                AdminClient.connect(nameServers, it -> it.requestTimeout(PATIENCE))) {
             for (var broker : admin.cluster().masters()) {
                 Deadline.await(
                         () -> bytesBehind(admin, broker.address()).equals("0"),

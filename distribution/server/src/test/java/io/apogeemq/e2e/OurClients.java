@@ -41,7 +41,8 @@ public final class OurClients implements AutoCloseable {
     /** Creates a topic on every broker and waits until the NameServers know it. */
     public String newTopic(int queues) {
         String topic = name("topic");
-        try (AdminClient admin = AdminClient.connect(nameServers, it -> it.requestTimeout(PATIENCE))) {
+        try (AdminClient admin =
+                AdminClient.connect(nameServers, it -> it.requestTimeout(PATIENCE))) {
             Deadline.awaitServers(
                     () -> !admin.cluster().brokers().isEmpty(),
                     () -> "no broker at " + nameServers);

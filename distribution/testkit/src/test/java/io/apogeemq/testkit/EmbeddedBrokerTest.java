@@ -31,8 +31,15 @@ class EmbeddedBrokerTest {
     @Test
     void takesTheLargestMessageAndLeavesNothingBehind() throws IOException {
         EmbeddedBroker broker = EmbeddedBroker.start();
-        try (broker; ClientConnections connections = ClientConnections.builder().nameServers(broker.nameServerAddress()).requestTimeout(PATIENCE).build();
- Producer producer = Producer.builder().connections(connections)
+        try (broker;
+                ClientConnections connections =
+                        ClientConnections.builder()
+                                .nameServers(broker.nameServerAddress())
+                                .requestTimeout(PATIENCE)
+                                .build();
+                Producer producer =
+                        Producer.builder()
+                                .connections(connections)
                                 .group("shop")
                                 .noCompression()
                                 .sendTimeout(PATIENCE)
@@ -112,9 +119,7 @@ class EmbeddedBrokerTest {
     }
 
     private void awaitNoThreads() {
-        await()
-                .pollInSameThread()
-                .untilAsserted(() -> assertEquals(List.of(), addedThreads()));
+        await().pollInSameThread().untilAsserted(() -> assertEquals(List.of(), addedThreads()));
     }
 
     /** Except those that the JDK and JUnit keep for the whole process. */

@@ -103,8 +103,7 @@ class OutboundBytesTest {
                     }
                 }
             }
-            await()
-                    .until(() -> given.stream().allMatch(body -> body.refCnt() == 0));
+            await().until(() -> given.stream().allMatch(body -> body.refCnt() == 0));
             connection.close();
         }
     }

@@ -38,7 +38,9 @@ class ReplicaStateTest {
             append(store, "t", 0, "new");
             awaitDispatched(store);
 
-            store.deleteTopicBelow("t", below).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+            store.deleteTopicBelow("t", below)
+                    .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .join();
 
             isDeleted(store);
             assertEquals(Map.of("t", below), store.deletedTopics());
@@ -64,7 +66,9 @@ class ReplicaStateTest {
             long below = append(store, "other", 0, "kept").physicalOffset();
             end = append(store, "t", 0, "new").physicalOffset();
             awaitDispatched(store);
-            store.deleteTopicBelow("t", below).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+            store.deleteTopicBelow("t", below)
+                    .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .join();
             copyTree(root.resolve("store"), root.resolve("cut"));
         }
         new ClosedStore(config(root.resolve("cut")), StoreFiles.onDisk()).truncate(end);
@@ -86,7 +90,9 @@ class ReplicaStateTest {
             below = append(store, "t", 0, "new").physicalOffset();
         }
         try (MessageStore store = open(config(root.resolve("store")))) {
-            store.deleteTopicBelow("t", below).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+            store.deleteTopicBelow("t", below)
+                    .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .join();
             copyTree(root.resolve("store"), root.resolve("killed"));
         }
         Path file = root.resolve("killed/consumequeue/t/0/00000000000000000000");

@@ -95,8 +95,7 @@ class ScrubTest {
 
             store.deleteTopic("t1").join();
 
-            Awaitility.await()
-                    .until(() -> !store.scrub().status().isRunning());
+            Awaitility.await().until(() -> !store.scrub().status().isRunning());
             ScrubStatus status = store.scrub().status();
             assertTrue(status.isComplete(), status.problem());
             assertEquals(List.of(), status.findings());
@@ -124,8 +123,7 @@ class ScrubTest {
         try (MessageStore store = open(config(directory).toBuilder().scrub(often).build())) {
             fill(store, 100);
 
-            Awaitility.await()
-                    .until(() -> store.scrub().status().run() >= 3);
+            Awaitility.await().until(() -> store.scrub().status().run() >= 3);
         }
     }
 

@@ -64,11 +64,18 @@ public final class ControlledCluster implements AutoCloseable {
                         + addresses.get(1); // the third is found through these
         cluster =
                 new ConsoleCluster(
-                        home, "enableControllerMode=true", NO_ELECTION, NO_DROPPED_SLAVE, named, "listenPort=" + TestPorts.next());
+                        home,
+                        "enableControllerMode=true",
+                        NO_ELECTION,
+                        NO_DROPPED_SLAVE,
+                        named,
+                        "listenPort=" + TestPorts.next());
         cluster.startBroker(
                 "second",
                 "brokerName=broker-a",
-                "enableControllerMode=true", NO_ELECTION, NO_DROPPED_SLAVE,
+                "enableControllerMode=true",
+                NO_ELECTION,
+                NO_DROPPED_SLAVE,
                 named,
                 "listenPort=" + TestPorts.next());
         String nameServers =
@@ -94,7 +101,9 @@ public final class ControlledCluster implements AutoCloseable {
         cluster.startBroker(
                 "third",
                 "brokerName=broker-b",
-                "enableControllerMode=true", NO_ELECTION, NO_DROPPED_SLAVE,
+                "enableControllerMode=true",
+                NO_ELECTION,
+                NO_DROPPED_SLAVE,
                 "controllerAddr=" + unnamedController,
                 "listenPort=" + TestPorts.next());
     }

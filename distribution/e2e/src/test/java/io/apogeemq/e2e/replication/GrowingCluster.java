@@ -135,7 +135,8 @@ final class GrowingCluster implements AutoCloseable {
                 "electMaster -a %s -c Cluster -bn %s -b %d"
                         .formatted(servers.controllerAddress(), broker, next);
         // Refused until the slave is in sync.
-        Deadline.awaitServers(() -> exactly(line -> {}, election).exitCode() == 0, () -> "no election");
+        Deadline.awaitServers(
+                () -> exactly(line -> {}, election).exitCode() == 0, () -> "no election");
         electedMasters.put(broker, next);
         var elected = servers.member(broker + next);
         servers.awaitMaster(elected, 1);

@@ -40,7 +40,8 @@ final class GatewayCluster extends SdkCluster {
                 Map.of("grpcServerPort", "" + slavePort, "brokerRole", "SLAVE", "brokerId", "1"));
         admin = AdminClient.connect(namesrv.address(), it -> it.requestTimeout(Deadline.LONG));
         clients = new OurClients(namesrv.address());
-        Deadline.awaitServers(() -> admin.cluster().brokers().size() == 3, () -> "no three brokers");
+        Deadline.awaitServers(
+                () -> admin.cluster().brokers().size() == 3, () -> "no three brokers");
     }
 
     private void start(Path folder, Map<String, String> own) {

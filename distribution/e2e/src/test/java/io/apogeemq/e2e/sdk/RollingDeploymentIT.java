@@ -43,8 +43,7 @@ import org.junit.jupiter.api.TestInfo;
 class RollingDeploymentIT {
 
     private static final Path FOLDER = Install.folderFor(RollingDeploymentIT.class);
-    private static final long SEED =
-            Long.getLong("deployment.seed", TestSeed.get());
+    private static final long SEED = Long.getLong("deployment.seed", TestSeed.get());
     private static final int ROUNDS =
             Integer.getInteger("deployment.rounds", Nightly.IS_ON ? 6 : 1);
     private static final List<String> TAGS = List.of("paid", "refunded", "sent", "lost");
