@@ -20,12 +20,6 @@ class NodesTest {
         NodeScenario.play(1, false);
     }
 
-    /** In this seed the best log is shorter than a node remembers, and another log differs from it. */
-    @Test
-    void doctorAdvisesNoCommandThatIsRefused() {
-        NodeScenario.play(1798555925608L, false);
-    }
-
     @Test
     void noAccidentHidesAConfirmedMessage() {
         Long replayed = Long.getLong("crash.seed");

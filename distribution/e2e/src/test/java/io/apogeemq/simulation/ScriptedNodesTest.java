@@ -2,9 +2,12 @@ package io.apogeemq.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.controller.MemberLog;
+import io.apogeemq.remoting.protocol.controller.Undecided;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -226,6 +229,50 @@ class ScriptedNodesTest {
                 });
     }
 
+    /** The best log is shorter than a node remembers, but {@code foundCluster --force} can't choose among logs that differ. */
+    @Test
+    void doctorAdvisesNoCommandThatIsRefused() {
+        NodeScenario.play(
+                ONE_SET,
+                it -> {
+                    partHistories(it);
+                    nodes(it, 2).forEach(NodeHost::kill); // so that its snapshot lacks nothing
+                    it.accidents.takeSnapshots();
+                    nodes(it, 2).forEach(NodeHost::start);
+                    for (int seconds = 0; it.ledger.send(1) == 0; seconds++) {
+                        assertTrue(seconds < 60, "the replica set takes no sends");
+                        it.pass(1);
+                    }
+                    send(it);
+                    send(it);
+                    it.cluster.hosts.forEach(NodeHost::kill);
+                    it.accidents.empty(nodes(it, 1));
+                    it.accidents.rollBack(nodes(it, 2));
+                    it.startAll();
+                    List<MemberLog> logs = awaitComparedLogs(it);
+                    MemberLog best = logs.get(0);
+                    assertTrue(
+                            logs.stream().anyMatch(log -> log.confirmedElsewhere() > best.logEnd()),
+                            "a node remembers more than the best log has");
+                    assertTrue(
+                            logs.stream()
+                                    .anyMatch(
+                                            log ->
+                                                    !log.isEmpty()
+                                                            && !best.contains(
+                                                                    log, log.confirmed())),
+                            "another log differs from it: " + logs);
+
+                    it.operator.follow(it.cluster.findings(), true);
+
+                    assertEquals(
+                            List.of("electMaster"),
+                            it.operator.commands().stream()
+                                    .map(line -> line.split(" ", 2)[0])
+                                    .toList());
+                });
+    }
+
     @ParameterizedTest
     @CsvSource({"--restored, 10", "--longest, 0"})
     void aRestoredStoreBesideLongerLogsWaitsForAChoice(String choice, int setAside) {
@@ -299,6 +346,29 @@ class ScriptedNodesTest {
         nodes(it, 1, 2).forEach(NodeHost::start);
         it.pass(40);
         send(it);
+    }
+
+    /** Waits until the controllers have heard all members and elect none. The best log comes first. */
+    private static List<MemberLog> awaitComparedLogs(NodeScenario it) {
+        for (int seconds = 0; seconds < 60; seconds++) {
+            it.pass(1);
+            if (!it.cluster.controllers.hasLeader()) {
+                continue;
+            }
+            Undecided set =
+                    it.cluster
+                            .admin()
+                            .controllers()
+                            .groups(it.cluster.plan.controllers(), List.of("broker-a"))
+                            .undecided()
+                            .get("broker-a");
+            if (set != null
+                    && set.absent().isEmpty()
+                    && set.obstacle() != Undecided.Obstacle.COMPARING) {
+                return set.logs();
+            }
+        }
+        return fail("the replica set does not wait for a choice");
     }
 
     private static List<NodeHost> nodes(NodeScenario it, int... numbers) {
