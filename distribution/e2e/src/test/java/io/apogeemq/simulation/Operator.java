@@ -14,6 +14,7 @@ import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
+import io.apogeemq.store.crash.SimulatedDisk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ final class Operator {
     private final List<BrokerHost> brokers;
     private final ControllerGroup controllers;
     private final Promises promises;
+    private boolean hasPromotedAcrossGap;
 
     Operator(
             SimulatedProcess process,
@@ -95,7 +97,7 @@ final class Operator {
                 RemotingCommand.request(RequestCode.DELETE_EXPIRED_COMMITLOG, CommandHeader.EMPTY));
     }
 
-    /** The slave of a configured master. */
+    /** The slave in a set of two. */
     BrokerHost slave() {
         return brokers.get(1 - brokers.indexOf(promises.master()));
     }
@@ -110,6 +112,20 @@ final class Operator {
             slave.kill(Timeline.SECOND / 2);
             slave.configure(true);
             promises.promoted(slave);
+            long lastFile = slave.log().isEmpty() ? 0 : slave.log().lastKey();
+            hasPromotedAcrossGap |= lastFile < master.logStart();
+        }
+    }
+
+    /**
+     * If a promoted slave was behind all that its master kept, their logs have nothing in common. The guide then has the
+     * refusing broker start with an empty store. Only an asynchronous failover may cost those messages.
+     */
+    void emptySlaveAfterGap() {
+        if (hasPromotedAcrossGap && isForeign(slave())) {
+            hasPromotedAcrossGap = false;
+            slave().replaceDisk(new SimulatedDisk(0));
+            slave().caughtUp(); // so that no later check excuses it
         }
     }
 

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -19,27 +21,30 @@ final class Scenario {
     private static final Logger log = LoggerFactory.getLogger(Scenario.class);
     private static final long FAULTY_TIME = 15 * Timeline.SECOND;
     private static final long RECOVERY_TIME = 10 * Timeline.SECOND;
+    private static final long SCRIPT_PATIENCE = 60 * Timeline.SECOND;
 
-    private final Timeline time;
+    final Timeline time;
+    final Promises promises;
+    final Operator operator;
+
     private final Network network;
     private final Layout layout;
     private final List<BrokerHost> brokers = new ArrayList<>();
-    private final Promises promises;
     private final ControllerGroup controllers;
-    private final Operator operator;
     private final Producers producers;
     private final Reader reader;
     private final Administrator administrator;
     private final List<Poppers> poppers;
     private final DrawnKinds kinds;
     private final Optional<Historian> historian;
+    private SimulatedProcess nameServer; // null until the start
     private long faultyTime = FAULTY_TIME;
     private long expiredBelow; // queue offset
 
-    private Scenario(Timeline time, boolean drawsKinds, boolean hasHistory) {
+    private Scenario(Timeline time, Layout layout, boolean drawsKinds, boolean hasHistory) {
         this.time = time;
         this.network = new Network(time);
-        this.layout = Layout.draw(time);
+        this.layout = layout;
         this.kinds = new DrawnKinds(time.seed(), drawsKinds && !layout.hasStorageFaults());
         for (int number = 1; number <= layout.brokers(); number++) {
             brokers.add(
@@ -111,7 +116,7 @@ final class Scenario {
             boolean hasHistory) {
         Timeline time = new Timeline(seed);
         SimulationLog output = new SimulationLog(time, isPrinted);
-        Scenario scenario = new Scenario(time, drawsKinds, hasHistory);
+        Scenario scenario = new Scenario(time, Layout.draw(time), drawsKinds, hasHistory);
         if (hasPreferred && scenario.layout.isElected()) {
             BrokerHost.preferLast(scenario.brokers);
             scenario.faultyTime = 3 * FAULTY_TIME;
@@ -137,9 +142,39 @@ final class Scenario {
         }
     }
 
-    private void run() {
+    /** Plays a script in place of the random faults. {@code -Dcrash.seed} chooses other latencies, and prints the logs. */
+    static void play(Layout layout, Consumer<Scenario> script) {
+        Timeline time = new Timeline(Long.getLong("crash.seed", 1));
+        SimulationLog output = new SimulationLog(time, Long.getLong("crash.seed") != null);
+        Scenario scenario = new Scenario(time, layout, false, false);
+        try {
+            time.run(() -> scenario.runScript(script));
+        } catch (CompletionException e) {
+            throw new AssertionError(
+                    "seed " + time.seed() + ": " + e.getCause().getMessage(), e.getCause());
+        } finally {
+            output.close();
+            scenario.kinds.close();
+        }
+    }
+
+    private void runScript(Consumer<Scenario> script) {
+        start();
+        await(() -> outage(0));
+        script.accept(this);
+        recover();
+        finish();
+    }
+
+    /** Cuts the network between two brokers; a time of 0 ends that. */
+    void separate(BrokerHost one, BrokerHost other, long nanos) {
+        network.cut(one.ip(), other.ip(), nanos);
+        network.cut(other.ip(), one.ip(), nanos);
+    }
+
+    private void start() {
         log.info("{}", layout);
-        SimulatedProcess nameServer = new SimulatedProcess(time, network, NameServer.HOST);
+        nameServer = new SimulatedProcess(time, network, NameServer.HOST);
         new NameServer().start(nameServer);
         controllers.restart(0);
         brokers.forEach(BrokerHost::start);
@@ -155,7 +190,10 @@ final class Scenario {
             await(() -> outage(0));
             time.sleep(Timeline.SECOND);
         }
+    }
 
+    private void run() {
+        start();
         List<PairedClients> paired = startDrawnKinds();
         Optional<StaleStores> stale =
                 layout.hasStorageFaults()
@@ -167,9 +205,7 @@ final class Scenario {
         new Faults(time, network, layout, brokers, controllers, operator, promises)
                 .play(faultyTime);
 
-        log.info("the faults are over");
-        long healedAt = time.now();
-        await(() -> outage(healedAt));
+        recover();
         historian.ifPresent(Historian::watchCalm);
         paired.forEach(PairedClients::stop);
         paired.forEach(it -> await(it::difference));
@@ -183,6 +219,22 @@ final class Scenario {
         if (layout.isElected() && layout.isSyncFlush() && time.oneIn(4)) {
             hangDiskOfMaster();
         }
+        finish();
+    }
+
+    private void recover() {
+        log.info("the faults are over");
+        long healedAt = time.now();
+        await(
+                () -> {
+                    if (layout.kind() == Layout.Kind.ASYNC_MASTER) {
+                        operator.emptySlaveAfterGap();
+                    }
+                    return outage(healedAt);
+                });
+    }
+
+    private void finish() {
         producers.stop();
         administrator.stop();
         poppers.forEach(Poppers::mend);
@@ -247,6 +299,15 @@ final class Scenario {
     private void watchEpochs() {
         promises.checkEpoch();
         time.after(50 * Timeline.MILLISECOND, this::watchEpochs);
+    }
+
+    /** Waits until the case of a script has arisen. */
+    void await(String what, BooleanSupplier holds) {
+        long deadline = time.now() + SCRIPT_PATIENCE;
+        while (!holds.getAsBoolean()) {
+            time.check(time.now() < deadline, () -> "waited in vain until " + what);
+            time.sleep(100 * Timeline.MILLISECOND);
+        }
     }
 
     /** Waits until there is no problem: an empty text. */
