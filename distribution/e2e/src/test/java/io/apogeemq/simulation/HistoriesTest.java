@@ -1,6 +1,7 @@
 package io.apogeemq.simulation;
 
 import io.apogeemq.e2e.Nightly;
+import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.SeedRuns;
 import org.junit.jupiter.api.Test;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class HistoriesTest {
 
     @Test
+    @ManySeeds
     void theHistoryIsTrueOrSaysUnknown() {
         Long replayed = Long.getLong("crash.seed");
         if (replayed != null) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.Quick;
+import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.SeedRuns;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,7 @@ class MishapsTest {
     }
 
     @Test
+    @ManySeeds
     void noServerMakesAMishapWorse() {
         Long replayed = Long.getLong("crash.seed");
         if (replayed != null) {
@@ -39,12 +41,15 @@ class MishapsTest {
 
     @Test
     @Nightly
+    @ManySeeds
     void aSeedAlwaysHasTheSameHistory() {
-        for (long seed = 1; seed <= 20; seed++) {
-            assertEquals(
-                    MishapScenario.play(seed, false),
-                    MishapScenario.play(seed, false),
-                    "seed " + seed);
-        }
+        SeedRuns.playEach(
+                "replays",
+                20,
+                seed ->
+                        assertEquals(
+                                MishapScenario.play(seed, false),
+                                MishapScenario.play(seed, false),
+                                "seed " + seed));
     }
 }

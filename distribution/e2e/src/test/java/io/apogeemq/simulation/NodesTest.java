@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.Quick;
+import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.SeedRuns;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,7 @@ class NodesTest {
     }
 
     @Test
+    @ManySeeds
     void noAccidentHidesAConfirmedMessage() {
         Long replayed = Long.getLong("crash.seed");
         if (replayed != null) {
@@ -39,10 +41,15 @@ class NodesTest {
 
     @Test
     @Nightly
+    @ManySeeds
     void aSeedAlwaysHasTheSameHistory() {
-        for (long seed = 1; seed <= 10; seed++) {
-            assertEquals(
-                    NodeScenario.play(seed, false), NodeScenario.play(seed, false), "seed " + seed);
-        }
+        SeedRuns.playEach(
+                "replays",
+                10,
+                seed ->
+                        assertEquals(
+                                NodeScenario.play(seed, false),
+                                NodeScenario.play(seed, false),
+                                "seed " + seed));
     }
 }

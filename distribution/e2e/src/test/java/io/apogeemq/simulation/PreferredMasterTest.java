@@ -1,6 +1,5 @@
 package io.apogeemq.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,11 +8,12 @@ import io.apogeemq.e2e.Nightly;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
+import io.apogeemq.store.crash.ManySeeds;
+import io.apogeemq.store.crash.SeedRuns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** The last broker has {@code preferredMaster=true}, and starts after another one was elected. */
@@ -157,16 +157,17 @@ class PreferredMasterTest {
     }
 
     @Test
+    @ManySeeds
     void noPromiseIsBrokenUnderRandomFaults() {
         Long replayed = Long.getLong("crash.seed");
-        LongStream seeds =
-                replayed == null
-                        ? LongStream.rangeClosed(
-                                1, Long.getLong("crash.preferred", Nightly.IS_ON ? 300 : 3))
-                        : LongStream.of(replayed);
-        assertAll(
-                seeds.mapToObj(
-                        seed -> () -> Scenario.playWithPreferredMaster(seed, replayed != null)));
+        if (replayed != null) {
+            Scenario.playWithPreferredMaster(replayed, true);
+            return;
+        }
+        SeedRuns.playEach(
+                "preferred",
+                Nightly.IS_ON ? 300 : 3,
+                seed -> Scenario.playWithPreferredMaster(seed, false));
     }
 
     private static void play(BiConsumer<ScriptedCluster, BrokerHost> script) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.Quick;
+import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.SeedRuns;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ class RandomPlansTest {
     }
 
     @Test
+    @ManySeeds
     void plansLoseNoMessageAndNoSetting() {
         Long replayed = Long.getLong("crash.seed");
         if (replayed != null) {
@@ -41,12 +43,15 @@ class RandomPlansTest {
 
     @Test
     @Nightly
+    @ManySeeds
     void aSeedAlwaysHasTheSameHistory() {
-        for (long seed = 1; seed <= 5; seed++) {
-            assertEquals(
-                    GrowthScenario.play(seed, false),
-                    GrowthScenario.play(seed, false),
-                    "seed " + seed);
-        }
+        SeedRuns.playEach(
+                "replays",
+                5,
+                seed ->
+                        assertEquals(
+                                GrowthScenario.play(seed, false),
+                                GrowthScenario.play(seed, false),
+                                "seed " + seed));
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.Quick;
+import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.SeedRuns;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ class SimulationTest {
     }
 
     @Test
+    @ManySeeds
     void aClusterKeepsItsPromisesAndRecovers() {
         Long replayed = Long.getLong("crash.seed");
         if (replayed != null) {
@@ -40,12 +42,15 @@ class SimulationTest {
     }
 
     @Test
+    @ManySeeds
     void aSeedAlwaysHasTheSameHistory() {
-        for (long seed = 1; seed <= (Nightly.IS_ON ? 20 : 2); seed++) {
-            assertEquals(
-                    Scenario.playWithKinds(seed, false),
-                    Scenario.playWithKinds(seed, false),
-                    "seed " + seed);
-        }
+        SeedRuns.playEach(
+                "replays",
+                Nightly.IS_ON ? 20 : 2,
+                seed ->
+                        assertEquals(
+                                Scenario.playWithKinds(seed, false),
+                                Scenario.playWithKinds(seed, false),
+                                "seed " + seed));
     }
 }

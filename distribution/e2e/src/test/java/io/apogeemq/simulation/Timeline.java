@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -132,7 +133,13 @@ final class Timeline {
                     outcome.complete(null);
                 });
         goOnElsewhere();
-        ended.acquireUninterruptibly();
+        try {
+            ended.acquire();
+        } catch (InterruptedException e) { // a time limit: the current task may never end
+            outcome.completeExceptionally(e);
+            Thread.currentThread().interrupt();
+            throw new CompletionException(e);
+        }
         for (Carrier carrier : carriers) {
             if (!carrier.hasEnded) {
                 carrier.turn.release();

@@ -36,6 +36,7 @@ class CrashSimulatorTest {
 
     @Slow
     @Test
+    @ManySeeds
     void keepsEveryPromiseWhereverThePowerIsCut() {
         Long replayed = Long.getLong("crash.seed");
         if (replayed != null) {

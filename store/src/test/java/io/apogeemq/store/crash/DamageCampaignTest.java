@@ -27,11 +27,13 @@ class DamageCampaignTest {
     }
 
     @Test
+    @ManySeeds
     void damageOfDerivedFilesCostsNothing() {
         play(DamageCampaign::playDerived);
     }
 
     @Test
+    @ManySeeds
     void damageOfTheLogCostsAtMostWhatWasHitAndIsReported() {
         play(DamageCampaign::playLog);
     }

@@ -33,6 +33,7 @@ class ReplicaCrashTest {
     }
 
     @Test
+    @ManySeeds
     void aReplicaIsAPrefixOfItsMasterWhereverThePowerIsCut() {
         Long replayed = Long.getLong("crash.seed");
         if (replayed != null) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 class TimerStoreModelTest {
 
+    private static final int SEEDS = 150;
     private static final QuietLog QUIET = new QuietLog();
     private static final StoreLayout LAYOUT =
             new StoreLayout(Path.of("/store"), Path.of("/store/commitlog"));
@@ -41,13 +42,15 @@ class TimerStoreModelTest {
     }
 
     @Test
+    @ManySeeds
     void deliversEachTimerOnceWhateverHappens() {
-        SeedRuns.play("timerSteps", 3, seed -> run(seed, false));
+        SeedRuns.playFixed("timerSteps", SEEDS, seed -> run(seed, false));
     }
 
     @Test
+    @ManySeeds
     void losesNoTimerWhenFilesAreDamaged() {
-        SeedRuns.play("timerStepsWithDamage", 2, seed -> run(seed, true));
+        SeedRuns.playFixed("timerStepsWithDamage", SEEDS, seed -> run(seed, true));
     }
 
     private static long run(long seed, boolean withDamage) {
