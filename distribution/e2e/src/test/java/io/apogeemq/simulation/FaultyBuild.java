@@ -2,10 +2,12 @@ package io.apogeemq.simulation;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,6 +21,11 @@ final class FaultyBuild extends ClassLoader {
     private static final Path SOURCES = Path.of("../../broker/src/main/java/io/apogeemq/broker");
     private static final Path NODE_SOURCES = Path.of("../server/src/main/java/io/apogeemq");
     private static final String PROPERTY = "simulation.mistake";
+
+    /** A seed or a script in this build. */
+    interface Play {
+        void run() throws ReflectiveOperationException;
+    }
 
     private final Path directory;
 
@@ -62,26 +69,41 @@ final class FaultyBuild extends ClassLoader {
                 copy, piece.replaceFirst(edit.replacement().replace("WRONG", isTried)));
     }
 
-    /** Plays a seed with one mistake; returns what the simulation has noticed. */
-    Optional<Throwable> play(Mistake mistake, long seed) throws ReflectiveOperationException {
+    /** Returns what the simulation has noticed while a mistake was switched on. */
+    static Optional<Throwable> failureWith(Mistake mistake, Play play)
+            throws ReflectiveOperationException {
         System.setProperty(PROPERTY, mistake.name());
         try {
-            return play(loadClass(mistake.scenario().getName()), seed);
+            return failureOf(play);
         } finally {
             System.clearProperty(PROPERTY);
         }
     }
 
-    static Optional<Throwable> play(Class<?> scenario, long seed)
-            throws ReflectiveOperationException {
-        Method play = scenario.getDeclaredMethod("play", long.class, boolean.class);
-        play.setAccessible(true);
+    static Optional<Throwable> failureOf(Play play) throws ReflectiveOperationException {
         try {
-            play.invoke(null, seed, false);
+            play.run();
             return Optional.empty();
         } catch (InvocationTargetException e) {
-            return Optional.of(e.getCause().getCause());
+            return Optional.of(Objects.requireNonNullElse(e.getCause().getCause(), e.getCause()));
         }
+    }
+
+    void playSeed(Class<?> scenario, long seed) throws ReflectiveOperationException {
+        Method play =
+                loadClass(scenario.getName()).getDeclaredMethod("play", long.class, boolean.class);
+        play.setAccessible(true);
+        play.invoke(null, seed, false);
+    }
+
+    /** Only for a test that needs no set-up by JUnit. */
+    void runTest(Class<?> type, String method) throws ReflectiveOperationException {
+        Class<?> copy = loadClass(type.getName());
+        Constructor<?> constructor = copy.getDeclaredConstructor();
+        Method test = copy.getDeclaredMethod(method);
+        constructor.setAccessible(true);
+        test.setAccessible(true);
+        test.invoke(constructor.newInstance());
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
-import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import java.util.ArrayList;
@@ -26,11 +25,11 @@ class LastRecordsTest {
     void anOrderlyGroupGoesOnAtOnce() {
         play(
                 (cluster, master) -> {
-                    PoppedMessage first = pop(cluster, master, true).get(0);
+                    PoppedMessage first = cluster.pop(master, true).get(0);
                     cluster.time.sleep(2500 * Timeline.MILLISECOND); // between two records
                     acknowledge(cluster, master, first);
                     BrokerHost next = handOver(cluster, master);
-                    assertEquals(List.of(1L), offsets(pop(cluster, next, true)));
+                    assertEquals(List.of(1L), offsets(cluster.pop(next, true)));
                 });
     }
 
@@ -38,10 +37,10 @@ class LastRecordsTest {
     void neitherAcknowledgedNorLeasedMessagesComeAgain() {
         play(
                 (cluster, master) -> {
-                    acknowledge(cluster, master, pop(cluster, master, false).get(0));
-                    assertEquals(List.of(1L), offsets(pop(cluster, master, false)));
+                    acknowledge(cluster, master, cluster.pop(master, false).get(0));
+                    assertEquals(List.of(1L), offsets(cluster.pop(master, false)));
                     BrokerHost next = handOver(cluster, master);
-                    assertEquals(List.of(2L), offsets(pop(cluster, next, false)));
+                    assertEquals(List.of(2L), offsets(cluster.pop(next, false)));
                 });
     }
 
@@ -57,7 +56,7 @@ class LastRecordsTest {
                         if (i == 20) {
                             master.stop(ScriptedCluster.FOR_GOOD);
                         }
-                        for (PoppedMessage message : pop(cluster, master, isOrderly)) {
+                        for (PoppedMessage message : cluster.pop(master, isOrderly)) {
                             popped.add(message.receipt().queueOffset());
                             acknowledge(cluster, master, message);
                             end = cluster.time.now() + 2 * Timeline.SECOND;
@@ -103,34 +102,11 @@ class LastRecordsTest {
         return cluster.brokers.stream().filter(cluster::isElected).findFirst().orElseThrow();
     }
 
-    private static List<PoppedMessage> pop(
-            ScriptedCluster cluster, BrokerHost broker, boolean isOrderly) {
-        var header =
-                new PopMessageRequestHeader(
-                        "poppers",
-                        Producers.TOPIC,
-                        PopMessageRequestHeader.ANY_QUEUE,
-                        1,
-                        60_000,
-                        0,
-                        0,
-                        PopMessageRequestHeader.FROM_FIRST,
-                        "",
-                        "",
-                        isOrderly,
-                        "",
-                        false);
-        return cluster.call(
-                        broker.address(), RemotingCommand.request(RequestCode.POP_MESSAGE, header))
-                .filter(it -> it.code() == ResponseCode.SUCCESS)
-                .map(it -> PoppedMessage.allOf(it, BrokerHost.NAME))
-                .orElse(List.of());
-    }
-
     private static void acknowledge(
             ScriptedCluster cluster, BrokerHost broker, PoppedMessage message) {
         var header =
-                AckMessageRequestHeader.of("poppers", Producers.TOPIC, message.receipt(), true);
+                AckMessageRequestHeader.of(
+                        ScriptedCluster.POP_GROUP, Producers.TOPIC, message.receipt(), true);
         var request = RemotingCommand.request(RequestCode.ACK_MESSAGE, header);
         assertEquals(
                 ResponseCode.SUCCESS, cluster.call(broker.address(), request).orElseThrow().code());

@@ -22,11 +22,6 @@ class LogHolesTest {
     private BrokerHost master;
     private BrokerHost slave;
 
-    /** For {@link MistakesTest}: hardly any random cluster has a hole that no repair fills. */
-    static void play(long unusedSeed, boolean unusedPrints) {
-        new LogHolesTest().aMasterThatFindsNoNameServerAfterAPowerCutKeepsNoHole();
-    }
-
     @Test
     void aSlaveRepairsDamageBehindItsCheckpointAndKeepsWhatOnlyItHas() {
         play(

@@ -134,7 +134,7 @@ final class Mishaps {
         ledger.cutPower(broker, nanos);
     }
 
-    private void isolate(BrokerHost broker, long nanos) {
+    void isolate(BrokerHost broker, long nanos) {
         deployment.sites.forEach(it -> separate(broker.ip(), it.hosts(), nanos));
         separate(broker.ip(), ControllerGroup.HOSTS, nanos);
     }
@@ -231,7 +231,7 @@ final class Mishaps {
                                 () -> object + " can't be deleted"));
     }
 
-    private void promoteSlave() {
+    void promoteSlave() {
         Site site = deployment.active();
         if (!site.layout.isElected() && site.brokers.size() > 1) {
             remedies.mayBeNeeded();

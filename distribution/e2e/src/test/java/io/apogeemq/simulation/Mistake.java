@@ -45,8 +45,7 @@ enum Mistake {
             "receiver.receivedEnd() < logEnd",
             "!WRONG && $0"),
     KEEPS_RECORDS_BEHIND_A_HOLE(
-            LogHolesTest.class,
-            "expected",
+            Layout.Kind.SYNC_MASTER,
             "replication/MemberStore",
             "closed.truncate(whole);",
             "if (!WRONG) $0"),
@@ -166,9 +165,6 @@ enum Mistake {
 
     /** Whether the cluster of a seed is of the kind in which this mistake is looked for. */
     boolean isTriedWith(long seed) {
-        if (scenario == LogHolesTest.class) {
-            return seed == 1; // a script always plays the same
-        }
         if (scenario == NodeScenario.class) {
             NodeScenario.Shape shape = NodeScenario.Shape.draw(new Timeline(seed));
             return switch (this) {

@@ -2,72 +2,192 @@ package io.apogeemq.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.apogeemq.e2e.Nightly;
+import io.apogeemq.store.crash.ManySeeds;
+import io.apogeemq.store.crash.SeedRuns;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation notices bugs that are planted in the servers. {@code -Dmistake=NAME} tries one. */
 class MistakesTest {
     private static final int MOST_SEEDS = 2000;
 
-    /**
-     * Seeds that are tried first, for mistakes that few seeds show. When a change of the broker
-     * outdates one, the test only takes longer, and prints the seed that it has found instead.
-     */
-    private static final Map<Mistake, Long> HINTS =
-            Map.ofEntries(
-                    Map.entry(Mistake.REPORTS_WHAT_IS_NOT_FLUSHED, 14L),
-                    Map.entry(Mistake.TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN, 15L),
-                    Map.entry(Mistake.IGNORES_ITS_EXPIRED_LEASE, 67L),
-                    Map.entry(Mistake.APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING, 25L),
-                    Map.entry(Mistake.TRUNCATES_WHAT_WAS_CONFIRMED, 298L),
-                    Map.entry(Mistake.CONFIRMS_A_CHANGE_THAT_ONLY_IT_HAS, 3L),
-                    Map.entry(Mistake.GIVES_OUT_A_KEY_BEFORE_IT_IS_RECORDED, 2L),
-                    Map.entry(Mistake.FORGETS_THE_KEYS_OF_RESTORED_LEASES, 39L),
-                    Map.entry(Mistake.EXPIRES_THE_ARCHIVE_WITH_THE_LOG, 3L),
-                    Map.entry(Mistake.SENDS_READERS_PAST_THE_ARCHIVE, 3L),
-                    Map.entry(Mistake.GIVES_UP_A_TAIL_IN_SILENCE, 17L),
-                    Map.entry(Mistake.FOUNDS_WITHOUT_AN_ABSENT_NODE, 285L),
-                    Map.entry(Mistake.TAKES_A_USED_FOLDER_FOR_A_NEW_ONE, 12L),
-                    Map.entry(Mistake.IGNORES_THE_SETTINGS_OF_ITS_SET, 15L),
-                    Map.entry(Mistake.BEGINS_A_NEW_SET_WITHOUT_SETTINGS, 54L),
-                    Map.entry(Mistake.HIDES_THE_HISTORY_OF_A_NODE, 159L));
+    private static FaultyBuild build;
 
-    @Test
-    @Timeout(value = 20, unit = TimeUnit.MINUTES) // each mistake loads all servers anew
-    void everyMistakeBreaksAPromise(@TempDir Path directory) throws Exception {
-        FaultyBuild build = new FaultyBuild(directory);
-        for (Mistake mistake : Mistake.values()) {
-            if (!mistake.name().matches(System.getProperty("mistake", ".*"))) {
-                continue;
-            }
-            long seed = firstSeedThatNotices(build, mistake);
+    /** A test that fails with a mistake, and a part of its message then. */
+    private record Script(Class<?> type, String method, String complaint) {}
 
-            // It was the mistake.
-            assertEquals(
-                    Optional.empty(), FaultyBuild.play(mistake.scenario(), seed), "seed " + seed);
-        }
+    @BeforeAll
+    static void plantMistakes(@TempDir Path directory) throws IOException {
+        build = new FaultyBuild(directory);
     }
 
-    private static long firstSeedThatNotices(FaultyBuild build, Mistake mistake) throws Exception {
-        LongStream hint = Stream.ofNullable(HINTS.get(mistake)).mapToLong(it -> it);
-        for (long seed : LongStream.concat(hint, LongStream.rangeClosed(1, MOST_SEEDS)).toArray()) {
+    @ManySeeds
+    @ParameterizedTest
+    @MethodSource("mistakes")
+    void everyMistakeBreaksAPromise(Mistake mistake) {
+        Optional.ofNullable(scriptOrNull(mistake))
+                .ifPresentOrElse(it -> requireNoticed(mistake, it), () -> searchSeeds(mistake));
+    }
+
+    /** A script can't show that random faults still reach its case. */
+    @Nightly
+    @ManySeeds
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("scriptedMistakes")
+    void randomFaultsFindTheScriptedMistakesToo(Mistake mistake) {
+        searchSeeds(mistake);
+    }
+
+    static Stream<Mistake> mistakes() {
+        return Stream.of(Mistake.values())
+                .filter(it -> it.name().matches(System.getProperty("mistake", ".*")));
+    }
+
+    /** Hardly any random cluster has a hole that no repair fills. */
+    static Stream<Mistake> scriptedMistakes() {
+        return mistakes()
+                .filter(
+                        it ->
+                                scriptOrNull(it) != null
+                                        && it != Mistake.KEEPS_RECORDS_BEHIND_A_HOLE);
+    }
+
+    /** A mistake that one of the first seeds shows needs none. */
+    private static Script scriptOrNull(Mistake mistake) {
+        return switch (mistake) {
+            case REPORTS_WHAT_IS_NOT_FLUSHED ->
+                    new Script(
+                            ScriptedFaultsTest.class,
+                            "aSendWaitsForTheSlowDiskOfASlave",
+                            "lacks Promise");
+            case TRUNCATES_BELOW_WHAT_IT_HAS_SHOWN ->
+                    new Script(
+                            ScriptedFaultsTest.class,
+                            "aFormerMasterShowsNobodyItsUnconfirmedTail",
+                            "lacks Promise");
+            case APPENDS_AFTER_A_POWER_CUT_WITHOUT_FETCHING ->
+                    new Script(
+                            ScriptedFaultsTest.class,
+                            "aSynchronousMasterFetchesWhatAPowerCutHasTaken",
+                            "lacks Promise");
+            case KEEPS_RECORDS_BEHIND_A_HOLE ->
+                    new Script(
+                            LogHolesTest.class,
+                            "aMasterThatFindsNoNameServerAfterAPowerCutKeepsNoHole",
+                            "expected");
+            case TRUNCATES_WHAT_WAS_CONFIRMED ->
+                    new Script(
+                            UnnotedConfirmationsTest.class,
+                            "aSynchronousSlaveKeepsTheEndThatItsMasterHasLost",
+                            Ledger.DESTROYED);
+            case CONFIRMS_A_CHANGE_THAT_ONLY_IT_HAS ->
+                    new Script(
+                            SuccessorsTest.class,
+                            "aChangeIsNotConfirmedUntilTheSlaveHasIt",
+                            SuccessorsTest.CONFIRMED_ALONE);
+            case GIVES_OUT_A_KEY_BEFORE_IT_IS_RECORDED, FORGETS_THE_KEYS_OF_RESTORED_LEASES ->
+                    new Script(
+                            SuccessorsTest.class,
+                            "aKeyStaysLeasedWhenItsMasterIsKilled",
+                            SuccessorsTest.KEY_GIVEN_TWICE);
+            case IGNORES_ITS_EXPIRED_LEASE ->
+                    new Script(
+                            UncleanElectionsTest.class,
+                            "aReplacedMasterMovesNoConsumerPastMessagesOfItsSuccessor",
+                            "skipped");
+            case EXPIRES_THE_ARCHIVE_WITH_THE_LOG ->
+                    new Script(
+                            ScriptedMishapsTest.class,
+                            "aLateGroupGetsFromTheArchiveWhatHasExpiredInTheLog",
+                            Ledger.DESTROYED);
+            case SENDS_READERS_PAST_THE_ARCHIVE ->
+                    new Script(
+                            ScriptedMishapsTest.class,
+                            "aLateGroupGetsFromTheArchiveWhatHasExpiredInTheLog",
+                            Ledger.SKIPPED);
+            case GIVES_UP_A_TAIL_IN_SILENCE ->
+                    new Script(
+                            ScriptedMishapsTest.class,
+                            "doctorCountsTheTailThatAnAsynchronousFailoverSetsAside",
+                            LossReports.UNREPORTED);
+            case FOUNDS_WITHOUT_AN_ABSENT_NODE ->
+                    new Script(
+                            ScriptedNodesTest.class,
+                            "twoEmptiedNodesWaitForTheThird",
+                            NodeScenario.FOUNDED_AGAIN);
+            case TAKES_A_USED_FOLDER_FOR_A_NEW_ONE ->
+                    new Script(
+                            ScriptedNodesTest.class,
+                            "nodesWithoutTheirVolumesWaitAndSayWhy",
+                            NodeScenario.FOUNDED_AGAIN);
+            case IGNORES_THE_SETTINGS_OF_ITS_SET ->
+                    new Script(
+                            ScriptedChangesTest.class,
+                            "aReplacedMachineLeadsWithTheRaisedRetention",
+                            NodeChanges.FORGOTTEN);
+            case BEGINS_A_NEW_SET_WITHOUT_SETTINGS ->
+                    new Script(
+                            ScriptedMachinesTest.class,
+                            "oneNodeBecomesThreeWhoseNewSetsHaveItsSettings",
+                            NodeChanges.FORGOTTEN);
+            case HIDES_THE_HISTORY_OF_A_NODE ->
+                    new Script(
+                            ScriptedNodesTest.class,
+                            "aTailIsSalvagedThoughAPowerCutHasTakenTheNoteOfItsConfirmation",
+                            NodeScenario.HIDDEN);
+            default -> null;
+        };
+    }
+
+    private static void requireNoticed(Mistake mistake, Script script) {
+        FaultyBuild.Play play = () -> build.runTest(script.type(), script.method());
+
+        Throwable noticed =
+                SeedRuns.withinLimit(1, () -> FaultyBuild.failureWith(mistake, play))
+                        .orElseGet(() -> fail(script + " does not notice " + mistake));
+
+        System.out.println(mistake + " script=" + script.method() + ": " + noticed.getMessage());
+        assertTrue(
+                String.valueOf(noticed.getMessage()).contains(script.complaint()),
+                noticed::toString);
+        requireCausedByMistake(noticed, 1, play);
+    }
+
+    private static void searchSeeds(Mistake mistake) {
+        long first = Long.getLong("crash.firstSeed", 1);
+        for (int i = 0; i < MOST_SEEDS; i++) {
+            long seed = first + i;
+            FaultyBuild.Play play = () -> build.playSeed(mistake.scenario(), seed);
             Optional<Throwable> noticed =
-                    mistake.isTriedWith(seed) ? build.play(mistake, seed) : Optional.empty();
+                    mistake.isTriedWith(seed)
+                            ? SeedRuns.withinLimit(
+                                    seed, () -> FaultyBuild.failureWith(mistake, play))
+                            : Optional.empty();
             if (noticed.filter(mistake::explains).isPresent()) {
                 System.out.println(mistake + " seed=" + seed + ": " + noticed.get().getMessage());
-                assertInstanceOf(AssertionError.class, noticed.get());
-                return seed;
+                requireCausedByMistake(noticed.get(), seed, play);
+                return;
             }
         }
-        return fail("no seed notices " + mistake);
+        fail("no seed notices " + mistake);
+    }
+
+    private static void requireCausedByMistake(
+            Throwable noticed, long seed, FaultyBuild.Play play) {
+        assertInstanceOf(AssertionError.class, noticed);
+        assertEquals(
+                Optional.empty(),
+                SeedRuns.withinLimit(seed, () -> FaultyBuild.failureOf(play)),
+                "seed " + seed + " without the mistake");
     }
 }

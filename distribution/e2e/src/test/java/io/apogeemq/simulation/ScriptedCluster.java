@@ -13,6 +13,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import io.apogeemq.remoting.server.ConnectionListener;
@@ -34,6 +35,8 @@ import java.util.function.Consumer;
 final class ScriptedCluster {
     /** A broker stays down, or a network stays cut, until the test ends that. */
     static final long FOR_GOOD = 10_000 * Timeline.SECOND;
+
+    static final String POP_GROUP = "poppers";
 
     private static final long PATIENCE = 20 * Timeline.SECOND;
 
@@ -216,6 +219,29 @@ final class ScriptedCluster {
     private RemotingCommand message(String name) {
         return Producers.request(
                 process.millis(), 0, MessageProperties.builder().put("UNIQ_KEY", name), name);
+    }
+
+    /** Leases at most one message, for a minute. */
+    List<PoppedMessage> pop(BrokerHost broker, boolean isOrderly) {
+        var header =
+                new PopMessageRequestHeader(
+                        POP_GROUP,
+                        Producers.TOPIC,
+                        PopMessageRequestHeader.ANY_QUEUE,
+                        1,
+                        60_000,
+                        0,
+                        0,
+                        PopMessageRequestHeader.FROM_FIRST,
+                        "",
+                        "",
+                        isOrderly,
+                        "",
+                        false);
+        return call(broker.address(), RemotingCommand.request(RequestCode.POP_MESSAGE, header))
+                .filter(it -> it.code() == ResponseCode.SUCCESS)
+                .map(it -> PoppedMessage.allOf(it, BrokerHost.NAME))
+                .orElse(List.of());
     }
 
     /** Whether an orderly pop gets messages, which are then its own for ten seconds. */

@@ -64,6 +64,37 @@ class ScriptedMishapsTest {
     }
 
     @Test
+    void aLateGroupGetsFromTheArchiveWhatHasExpiredInTheLog() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, false, SHORT_LOG),
+                it -> {
+                    it.traffic.pauseConsumer(ScriptedCluster.FOR_GOOD);
+                    long third = it.fillLog(3);
+                    while (it.deployment.master().log().firstKey() < third) {
+                        it.time.check(it.time.now() < Remedies.PATIENCE, () -> "nothing expires");
+                        it.pass(1);
+                    }
+                    it.pass(30); // an object that expired with them would be deleted by now
+                });
+    }
+
+    @Test
+    void doctorCountsTheTailThatAnAsynchronousFailoverSetsAside() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 2, false, false, LONG_LOG),
+                it -> {
+                    it.pass(2);
+                    it.mishaps.isolate(it.deployment.master(), 20 * Timeline.SECOND);
+                    it.time.check(it.traffic.send(Topic.PLAIN), () -> "the send fails");
+
+                    it.mishaps.promoteSlave();
+
+                    it.remedies.heal();
+                    it.time.check(!it.copies.setAside().isEmpty(), () -> "nothing is set aside");
+                });
+    }
+
+    @Test
     void aNewSlaveAndABackupPassAFileThatTheMasterHasLost() {
         MishapScenario.play(
                 new Plan(SYNC_MASTER, 2, false, false, LONG_LOG),
