@@ -58,8 +58,10 @@ public record Plan(
     /** Empty if only nodes of release 0.5 have answered, or none. */
     public static Optional<Plan> newestOf(List<NodeState> nodes) {
         return nodes.stream()
-                .filter(it -> !it.plan().isEmpty())
-                .map(it -> parse(it.plan()))
+                .map(NodeState::plan)
+                .filter(it -> !it.isEmpty())
+                .distinct() // most nodes have the same plan, and parsing is costly
+                .map(Plan::parse)
                 .reduce((one, other) -> other.isNewerThan(one) ? other : one);
     }
 
