@@ -10,6 +10,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  * supertypes and members with their erased signatures.
  *
  * <p>The API is what is public in {@code client} and {@code common}, the entry classes of servers and
- * store, {@code ClientTls}, and the records and enums that any of these take. The adapters in
+ * store, {@code ClientTls}, and the values that any of these take or return. The adapters in
  * {@code client.telemetry} load only with the application's libraries, so {@code TelemetryTest} guards them.
  */
 final class ApiSignatures {
@@ -39,6 +40,9 @@ final class ApiSignatures {
     private static final Pattern API =
             Pattern.compile(
                     "io/apogeemq/(?!client/telemetry/)((client|common)/.*|(broker|namesrv|store|server)/[^/]*|remoting/tls/ClientTls)\\.class");
+    private static final Pattern VALUE_CLASSES =
+            Pattern.compile(
+                    ".*\\.(remoting\\.protocol\\..*|RemotingCommand|ReadResult|QueueRead|HostAddress)");
     private static final Pattern USUAL_PACKAGES =
             Pattern.compile("^(java\\.([a-z]+\\.)+|io\\.apogeemq\\.)");
     private static final Set<String> OF_EVERY_OBJECT =
@@ -142,23 +146,48 @@ final class ApiSignatures {
         parents(parent).forEach(next -> inherit(next, heir, offered));
     }
 
-    private static void collect(Class<?> type, Set<Class<?>> types) {
+    /** Adds the type, and those of ours that a program meets through it. */
+    static void collect(Class<?> type, Set<Class<?>> types) {
         if (isVisible(type) && types.add(type)) {
-            members(type)
-                    .filter(Executable.class::isInstance)
-                    .flatMap(member -> Stream.of(((Executable) member).getGenericParameterTypes()))
-                    .forEach(taken -> collectValues(taken, types));
+            members(type).flatMap(ApiSignatures::typesOf).forEach(met -> collectValues(met, types));
+            if (type.isSealed()) {
+                Stream.of(type.getPermittedSubclasses()).forEach(each -> collect(each, types));
+            }
         }
     }
 
-    private static void collectValues(Type taken, Set<Class<?>> types) {
-        if (taken instanceof ParameterizedType generic) {
+    private static Stream<Type> typesOf(Member member) {
+        if (member instanceof Field field) {
+            return Stream.of(field.getGenericType());
+        }
+        Stream<Type> taken = Stream.of(((Executable) member).getGenericParameterTypes());
+        return member instanceof Method method
+                ? Stream.concat(taken, Stream.of(method.getGenericReturnType()))
+                : taken;
+    }
+
+    private static void collectValues(Type met, Set<Class<?>> types) {
+        if (met instanceof ParameterizedType generic) {
+            collectValues(generic.getRawType(), types);
             Stream.of(generic.getActualTypeArguments()).forEach(each -> collectValues(each, types));
-        } else if (taken instanceof Class<?> type
-                && type.getName().startsWith(ROOT)
-                && (type.isRecord() || type.isEnum())) {
+        } else if (met instanceof WildcardType wildcard) {
+            Stream.of(wildcard.getUpperBounds(), wildcard.getLowerBounds())
+                    .flatMap(Stream::of)
+                    .forEach(bound -> collectValues(bound, types));
+        } else if (met instanceof Class<?> type && type.isArray()) {
+            collectValues(type.getComponentType(), types);
+        } else if (met instanceof Class<?> type && isValue(type)) {
             collect(type, types);
         }
+    }
+
+    /** The parts of a server that its entry class hands to other modules are no API. */
+    private static boolean isValue(Class<?> type) {
+        return type.getName().startsWith(ROOT)
+                && (type.isRecord()
+                        || type.isEnum()
+                        || type.isSealed()
+                        || VALUE_CLASSES.matcher(type.getName()).matches());
     }
 
     private static boolean isVisible(Class<?> type) {

@@ -3,11 +3,14 @@ package io.apogeemq.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.client.admin.Groups;
 import io.apogeemq.client.producer.QueueSelector;
 import io.apogeemq.client.producer.SendReceipt;
+import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,6 +45,18 @@ class ReleasedApiTest {
                 breaks.isEmpty(),
                 "keep the old form, deprecated; give new methods of interfaces a default:\n"
                         + String.join("\n", breaks));
+    }
+
+    @Test
+    void whatTheApiReturnsIsPartOfIt() throws IOException {
+        Set<Class<?>> types = new HashSet<>();
+
+        ApiSignatures.collect(Groups.class, types);
+
+        assertTrue(types.contains(ConsumeStats.class));
+        assertTrue(
+                ApiSignatures.read(RELEASED).keySet().stream()
+                        .anyMatch(it -> it.endsWith(".ConsumeStats")));
     }
 
     @Test
