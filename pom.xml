@@ -103,8 +103,9 @@
         <!-- A module whose fixtures the tests of other modules use sets this to false. -->
         <test.jar.skip>true</test.jar.skip>
 
-        <!-- The tags of the tests that the profile quick runs. The profile rest runs all others. -->
-        <test.quick>!slow</test.quick>
+        <!-- The tags of the first tier. It runs unless a profile or a name chooses other tests. -->
+        <test.quick>(quick | !live) &amp; !slow &amp; !gate</test.quick>
+        <groups>${test.quick}</groups>
 
         <!-- Whether the tests marked @Nightly run. -->
         <nightly>false</nightly>
@@ -114,10 +115,16 @@
         <!-- Tests block in runAsync. On two cores, Java 25 would give all such tasks one thread. -->
         <test.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=64</test.pool>
         <!-- The JVMs that run tests. The servers that they start by script do verify their classes. -->
-        <test.jvm.args>-Xmx512m -XX:+UseSerialGC ${test.compilers} ${test.pool} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.args>
+        <test.jvm.args>-Xmx512m -XX:+UseSerialGC ${test.compilers} ${test.pool} ${test.pages} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.args>
+        <test.pages/>
+        <!-- Where the tests of the modules keep their files. run-tests chooses a folder in memory. -->
+        <test.files>${java.io.tmpdir}</test.files>
+        <test.tmpdir>${test.files}</test.tmpdir>
 
-        <!-- So many test classes run at the same time, each in a JVM of its own. Most of them wait most of the time. -->
-        <test.forks>3</test.forks>
+        <!-- So many test classes run at the same time, each in a JVM of its own. -->
+        <test.forks>1</test.forks>
+        <!-- Live tests mostly wait. With more JVMs than this, they stall each other on two cores. -->
+        <test.liveForks>3</test.liveForks>
         <!-- Fixed, and chosen so that no long class begins last. -->
         <test.order>alphabetical</test.order>
 
@@ -545,13 +552,6 @@
                         <!-- Linking string concatenations at run time costs every start 0.1 CPU s. -->
                         <arg>-XDstringConcat=inline</arg>
                     </compilerArgs>
-                    <annotationProcessorPaths>
-                        <path>
-                            <groupId>org.openjdk.jmh</groupId>
-                            <artifactId>jmh-generator-annprocess</artifactId>
-                            <version>${jmh.version}</version>
-                        </path>
-                    </annotationProcessorPaths>
                 </configuration>
             </plugin>
 
@@ -560,7 +560,7 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <version>3.5.4</version>
                 <configuration>
-                    <argLine>${test.jvm.args}</argLine>
+                    <argLine>${test.jvm.args} "-Djava.io.tmpdir=${test.tmpdir}"</argLine>
                     <forkCount>${test.forks}</forkCount>
                     <runOrder>${test.order}</runOrder>
                     <trimStackTrace>false</trimStackTrace>
@@ -572,6 +572,29 @@
 
     <profiles>
         <profile>
+            <!-- A test that is named runs whatever its tier. The profiles below override these two. -->
+            <id>named-test</id>
+            <activation>
+                <property>
+                    <name>test</name>
+                </property>
+            </activation>
+            <properties>
+                <groups/>
+            </properties>
+        </profile>
+        <profile>
+            <id>named-process-test</id>
+            <activation>
+                <property>
+                    <name>it.test</name>
+                </property>
+            </activation>
+            <properties>
+                <groups/>
+            </properties>
+        </profile>
+        <profile>
             <id>quick</id>
             <properties>
                 <groups>${test.quick}</groups>
@@ -580,7 +603,20 @@
         <profile>
             <id>rest</id>
             <properties>
-                <excludedGroups>${test.quick}</excludedGroups>
+                <groups>!(${test.quick}) &amp; !gate</groups>
+                <test.forks>${test.liveForks}</test.forks>
+            </properties>
+        </profile>
+        <profile>
+            <id>huge-pages</id>
+            <activation>
+                <file>
+                    <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+                </file>
+            </activation>
+            <properties>
+                <!-- Where they are switched off, the JVM's warning would disturb Surefire. -->
+                <test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages>
             </properties>
         </profile>
         <profile>
@@ -658,7 +694,22 @@
             <!-- Runs the micro-benchmarks whose names match -Dbench=..., with their allocation profile. -->
             <id>bench</id>
             <build>
+                <!-- Other builds compile without JMH's processor. -->
+                <directory>${project.basedir}/target/bench</directory>
                 <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-compiler-plugin</artifactId>
+                        <configuration>
+                            <annotationProcessorPaths>
+                                <path>
+                                    <groupId>org.openjdk.jmh</groupId>
+                                    <artifactId>jmh-generator-annprocess</artifactId>
+                                    <version>${jmh.version}</version>
+                                </path>
+                            </annotationProcessorPaths>
+                        </configuration>
+                    </plugin>
                     <plugin>
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>exec-maven-plugin</artifactId>
@@ -697,6 +748,8 @@
             </modules>
             <properties>
                 <nightly>true</nightly>
+                <groups/>
+                <test.forks>${test.liveForks}</test.forks>
                 <crash.points>100000</crash.points>
                 <crash.damages>20000</crash.damages>
                 <crash.replicas>20000</crash.replicas>

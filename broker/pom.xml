@@ -16,8 +16,6 @@
 
     <properties>
         <bench.skip>false</bench.skip>
-        <!-- Little is built beside this module, and most of its tests wait. -->
-        <test.forks>6</test.forks>
     </properties>
 
     <dependencies>

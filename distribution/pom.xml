@@ -16,7 +16,6 @@
 
     <properties>
         <test.jar.skip>false</test.jar.skip>
-        <test.forks>2</test.forks>
         <assembled>programs</assembled>
     </properties>
 
@@ -42,6 +41,12 @@
             <artifactId>apogeemq-s3</artifactId>
             <version>${project.version}</version>
             <scope>runtime</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-common</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>io.apogeemq</groupId>

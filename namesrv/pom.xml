@@ -15,8 +15,7 @@
     <description>The stateless route registry</description>
 
     <properties>
-        <!-- The broker's build waits for this one. The tests of Raft are long, and mostly wait. -->
-        <test.forks>5</test.forks>
+        <!-- The tests of Raft are long, so they come first. -->
         <test.order>reversealphabetical</test.order>
     </properties>
 

@@ -17,8 +17,6 @@
     <properties>
         <test.jar.skip>false</test.jar.skip>
         <bench.skip>false</bench.skip>
-        <!-- Remoting and store are built side by side. -->
-        <test.forks>2</test.forks>
     </properties>
 
     <dependencies>

@@ -17,8 +17,8 @@
     <properties>
         <test.jar.skip>false</test.jar.skip>
         <bench.skip>false</bench.skip>
-        <!-- Remoting and store are built side by side. -->
-        <test.forks>2</test.forks>
+        <!-- These tests are about the disk. -->
+        <test.tmpdir>${java.io.tmpdir}</test.tmpdir>
     </properties>
 
     <dependencies>

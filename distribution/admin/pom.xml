@@ -17,7 +17,6 @@
 
     <properties>
         <test.jar.skip>false</test.jar.skip>
-        <test.forks>4</test.forks>
         <test.order>reversealphabetical</test.order>
     </properties>
 

@@ -31,6 +31,12 @@
         </dependency>
         <dependency>
             <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-common</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.apogeemq</groupId>
             <artifactId>apogeemq-server</artifactId>
             <type>test-jar</type>
             <scope>test</scope>

@@ -19,7 +19,6 @@
         <test.jar.skip>false</test.jar.skip>
         <!-- The tests with a browser come first, and mostly wait. -->
         <test.order>reversealphabetical</test.order>
-        <test.forks>4</test.forks>
     </properties>
 
     <dependencies>

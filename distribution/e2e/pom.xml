@@ -16,11 +16,9 @@
     <description>Tests with real processes and Apache's jars, and the simulation of clusters</description>
 
     <properties>
-        <test.quick>quick</test.quick>
-        <!-- This module is built alone, and most of its tests wait. -->
-        <test.forks>8</test.forks>
+        <test.quick>quick &amp; !gate</test.quick>
         <!-- Each end-to-end test starts further processes. With more at once, those miss their own timeouts on two cores. -->
-        <it.forks>3</it.forks>
+        <it.forks>1</it.forks>
         <!-- The long tests, in the packages simulation and below e2e, come first. -->
         <test.order>reversealphabetical</test.order>
         <!-- How many queues ManyQueuesIT fills. -->
@@ -237,6 +235,15 @@
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <systemPropertyVariables>
+                        <peer.rocketmq5.dir>${project.basedir}/peers/rocketmq5/target</peer.rocketmq5.dir>
+                    </systemPropertyVariables>
+                </configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <configuration>
                     <argLine>${test.jvm.args}</argLine>
@@ -282,50 +289,6 @@
     </build>
 
     <profiles>
-        <profile>
-            <!-- Their clients and servers keep the default timeouts, so they run alone after the other tests, unless tests are named. -->
-            <id>nodes-alone</id>
-            <activation>
-                <property>
-                    <name>!it.test</name>
-                </property>
-            </activation>
-            <build>
-                <plugins>
-                    <plugin>
-                        <artifactId>maven-failsafe-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <configuration>
-                                    <excludes>
-                                        <exclude>NodesUnderTrafficIT</exclude>
-                                        <exclude>NodesUpgradeIT</exclude>
-                                        <exclude>ProceduresIT</exclude>
-                                        <exclude>**/*$*</exclude>
-                                    </excludes>
-                                </configuration>
-                            </execution>
-                            <execution>
-                                <id>alone</id>
-                                <goals>
-                                    <goal>integration-test</goal>
-                                    <goal>verify</goal>
-                                </goals>
-                                <configuration>
-                                    <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-alone.xml</summaryFile>
-                                    <includes>
-                                        <include>NodesUnderTrafficIT</include>
-                                        <include>NodesUpgradeIT</include>
-                                        <include>ProceduresIT</include>
-                                    </includes>
-                                    <forkCount>1</forkCount>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
         <profile>
             <!-- What is too long for every build, at its full size. -->
             <id>nightly</id>

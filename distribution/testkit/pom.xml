@@ -120,6 +120,12 @@
             </exclusions>
         </dependency>
         <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-common</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
             <scope>test</scope>

@@ -80,6 +80,17 @@
             <scope>provided</scope>
         </dependency>
         <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-common</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.awaitility</groupId>
+            <artifactId>awaitility</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
             <scope>test</scope>

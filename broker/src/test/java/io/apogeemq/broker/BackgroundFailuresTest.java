@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.store.file.ForwardingFiles;
 import io.apogeemq.store.file.StoreFile;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What fails in the background shows in the status of the broker. */
+@Live
 class BackgroundFailuresTest {
     private static final String TASKS = "apogee.failingTasks";
     private static final String BROKEN = "the test has broken it";

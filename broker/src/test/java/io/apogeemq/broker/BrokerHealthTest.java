@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.metrics.Samples;
+import io.apogeemq.common.Live;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What probes and scrapes see when the disk or the name server is in trouble. */
+@Live
 class BrokerHealthTest {
     @TempDir Path directory;
     private final TroubledDisk disk = new TroubledDisk();

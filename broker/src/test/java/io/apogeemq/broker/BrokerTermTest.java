@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.state.Holdings;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which requests each role serves on which thread, and what a role leaves behind. */
+@Live
 class BrokerTermTest {
     private static final Set<String> ANY_ROLE_ON_IO =
             names(

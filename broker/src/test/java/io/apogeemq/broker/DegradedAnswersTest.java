@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.replication.PausingSlave;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.topic.TopicName;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each request that appends, in each degraded state: its answer, and what became of it. */
+@Live
 class DegradedAnswersTest {
     private static final int COMMIT = EndTransactionRequestHeader.COMMIT;
     private static final String SYNC_MASTER = "brokerRole=SYNC_MASTER";

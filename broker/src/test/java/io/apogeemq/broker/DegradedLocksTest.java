@@ -7,6 +7,7 @@ import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.group.QueueLocks;
 import io.apogeemq.broker.group.lock.LockJournal;
 import io.apogeemq.broker.send.SendConfig;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** An elected master grants a queue lock unless its successor might not know of it. */
+@Live
 class DegradedLocksTest {
     private static final List<MessageQueue> QUEUES = List.of(new MessageQueue("T", "brk-a", 0));
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.topic.TopicName;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Waiting messages and dead letters on a disk that the log fills again and again. */
+@Live
 class DiskPressureTest {
     private static final int FILE_BYTES = 1 << 20;
     private static final int FILES_ON_DISK = 16;

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Light queues on the remoting protocol, as rocketmq-mqtt uses them. */
+@Live
 class LightQueueRequestsTest {
 
     private static final String QUEUE = "%LMQ%home%p2p%GID@@@lamp%";

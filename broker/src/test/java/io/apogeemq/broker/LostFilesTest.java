@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A broker whose files in {@code config/}, or the end of its log, are missing. */
+@Live
 class LostFilesTest {
     private static final int MESSAGES = 10;
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.remoting.code.RequestCode;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a broker tells of a message's history, with raw requests. */
+@Live
 class MessageHistoryTest {
 
     private static final String TOPIC = "Orders";

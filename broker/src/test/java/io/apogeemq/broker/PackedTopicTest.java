@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.common.message.Compression;
 import io.apogeemq.common.message.CompressionType;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A packed topic stores batches, and everything else sees single messages. */
+@Live
 class PackedTopicTest {
     private static final int PACKED = PullSysFlag.SUBSCRIPTION | PullSysFlag.PACKED;
 

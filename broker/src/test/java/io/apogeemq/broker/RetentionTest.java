@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.remoting.code.RequestCode;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deletes log files while consumers read, and redirects consumers of deleted messages. */
+@Live
 class RetentionTest {
     private static final int MESSAGES = 110;
     private static final int BODY_BYTES = 250_000; // a log file of 8 MiB holds 33

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two users have the same ids. The POP retry topic of {@code a} is the retry topic of {@code b}. */
+@Live
 class SharedNamesTest {
     private BrokerFixture broker;
     private Tenant a;

@@ -36,6 +36,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -103,6 +104,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mallory may use the topics {@code open*} and the group CG, and tries to get at {@code wages}. */
+@Live
 class SideDoorsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Credentials ROOT = new Credentials("root", "hush-root");

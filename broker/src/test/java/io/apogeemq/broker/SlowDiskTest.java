@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.flow.FlowCalls;
 import io.apogeemq.broker.replication.PausingSlave;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.ResponseCode;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends while the disk or a slave does not keep up. */
+@Live
 class SlowDiskTest {
     private static final int BYTES = 400_000;
     private static final int SENDS = 30;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.lag.GroupDriver;
 import io.apogeemq.broker.metrics.Samples;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What producers, consumers and operators see when the disk fails or the log is damaged. */
+@Live
 class StoreTroubleTest {
     private static final String STATE = "apogee.storeState";
     private static final String TROUBLES = "apogee.storeTroubles";

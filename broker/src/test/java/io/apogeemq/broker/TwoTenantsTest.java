@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.lite.LiteClient;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The POP retry topic of one is the retry topic of the other, and each tries the other's offsets and receipts. Each
  * must get exactly its own messages. Repeat a run with {@code -Dtenants.seed}.
  */
+@Live
 class TwoTenantsTest {
     private static final int STEPS = 300;
     private static final String CLIENT_ID = "host@1";

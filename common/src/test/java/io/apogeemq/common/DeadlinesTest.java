@@ -14,6 +14,7 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.AssertionFailedError;
 
+@Live
 class DeadlinesTest {
     private static final Duration SHORT = Duration.ofMillis(20);
 

@@ -3,24 +3,36 @@ package io.apogeemq.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.apogeemq.tiers.TestSource;
+import io.apogeemq.tiers.TestSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Every promise of {@code docs/internals/guarantees.md} has tests in {@code guarantee-tests.txt}, and they exist. */
 class GuaranteesTest {
     private static final Path GUARANTEES = Path.of("../docs/internals/guarantees.md");
     private static final Path TESTS = Path.of("src/test/resources/guarantee-tests.txt");
+    private static final Path GATE_ONLY = Path.of("src/test/resources/guarantees-of-the-gate.txt");
     private static final Pattern PROMISE = Pattern.compile("(?m)^- (.+(?:\\R  .+)*)");
     private static final Pattern LINK = Pattern.compile("\\[([^]]+)]\\([^)]+\\)");
     private static final Pattern OPENING_WITH_TEST = Pattern.compile("(?m)^([^#\\s].*)\\R +\\w");
     private static final Pattern TEST_NAME = Pattern.compile("(?m)^ +(\\S.*)");
-    private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
+    private static final Pattern OPENING = Pattern.compile("(?m)^([^#\\s].*)");
+    private static final Pattern ENTRY = Pattern.compile("(?m)^([^#\\s].*(?:\\R +\\w.*)+)");
+
+    private static TestSources sources;
+
+    @BeforeAll
+    static void readSources() throws IOException {
+        sources = new TestSources(Path.of(".."));
+    }
 
     @Test
     void nameATestForEveryPromise() throws IOException {
@@ -48,22 +60,58 @@ class GuaranteesTest {
 
     @Test
     void nameTestsThatExist() throws IOException {
-        List<String> missing = new ArrayList<>();
-        List<Path> sources = testSources();
+        List<String> names = find(TEST_NAME, TESTS);
+
+        assertEquals(
+                List.of(),
+                names.stream().filter(it -> !hasTest(it, (source, method) -> true)).toList());
+    }
+
+    @Test
+    void nameNoUnsteadyTest() throws IOException {
         for (String name : find(TEST_NAME, TESTS)) {
-            String[] parts = name.split("#", 2);
-            Path file = Path.of(parts[0] + ".java");
-            boolean isWholeClass = parts.length == 1;
-            boolean exists = false;
-            for (Path source : sources) {
-                exists |= source.endsWith(file) && (isWholeClass || isTest(source, parts[1]));
-            }
-            if (!exists) {
-                missing.add(name);
+            assertFalse(
+                    hasTest(name, (source, method) -> source.isTagged("Unsteady", method)),
+                    name + " checks a promise, so mend it");
+        }
+    }
+
+    @Test
+    void listThePromisesThatOnlyTheGateChecks() throws IOException {
+        List<String> openings = new ArrayList<>();
+        for (String entry : find(ENTRY, TESTS)) {
+            List<String> lines = entry.lines().map(String::strip).toList();
+            if (lines.stream()
+                    .skip(1)
+                    .noneMatch(it -> hasTest(it, GuaranteesTest::runsInEveryBuild))) {
+                openings.add(lines.get(0));
             }
         }
 
-        assertEquals(List.of(), missing);
+        assertEquals(
+                String.join("\n", openings),
+                String.join("\n", find(OPENING, GATE_ONLY)),
+                "Give a promise a test that .ci/run runs, or list it in " + GATE_ONLY);
+    }
+
+    private static boolean runsInEveryBuild(TestSource source, String method) {
+        return !source.isGateOnly(method)
+                && sources.runnersOf(source).stream().anyMatch(it -> !it.isGateOnly(method));
+    }
+
+    /** Whether {@code Class} or {@code Class#method} names a test method that meets the condition. */
+    private static boolean hasTest(String name, BiPredicate<TestSource, String> condition) {
+        String[] parts = name.split("#", 2);
+        Path file = Path.of(parts[0] + ".java");
+        for (TestSource source : sources.all()) {
+            if (source.file().endsWith(file)
+                    && sources.testMethodsOf(source).stream()
+                            .filter(method -> parts.length == 1 || method.equals(parts[1]))
+                            .anyMatch(method -> condition.test(source, method))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The items of the page's lists, each on one line and without the markup of links. */
@@ -75,29 +123,5 @@ class GuaranteesTest {
 
     private static List<String> find(Pattern pattern, Path file) throws IOException {
         return pattern.matcher(Files.readString(file)).results().map(it -> it.group(1)).toList();
-    }
-
-    private static List<Path> testSources() throws IOException {
-        Path root = Path.of("..");
-        List<Path> sources = new ArrayList<>();
-        for (String module : find(MODULE, root.resolve("pom.xml"))) {
-            Path tests = root.resolve(module).resolve("src/test/java");
-            if (Files.isDirectory(tests)) {
-                try (Stream<Path> files = Files.walk(tests)) {
-                    files.forEach(sources::add);
-                }
-            }
-        }
-        return sources;
-    }
-
-    private static boolean isTest(Path file, String method) throws IOException {
-        Pattern declared =
-                Pattern.compile(
-                        "@(Test|Property|ParameterizedTest|RepeatedTest)\\b(?:(?!void ).)*void "
-                                + method
-                                + "\\(",
-                        Pattern.DOTALL);
-        return declared.matcher(Files.readString(file)).find();
     }
 }

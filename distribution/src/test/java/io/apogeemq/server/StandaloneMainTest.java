@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.server.TestPorts;
@@ -25,6 +26,7 @@ import org.apache.commons.cli.ParseException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class StandaloneMainTest {
     private static final List<String> SETTINGS =
             List.of(

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.namesrv.RunningNamesrv.Answer;
 import io.apogeemq.remoting.code.RequestCode;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The port for clients in another network tells external addresses, and changes nothing. */
+@Live
 class ExternalPortTest {
     private static final byte[] NO_BODY = {};
     private static final CommandHeader LOOKUP =

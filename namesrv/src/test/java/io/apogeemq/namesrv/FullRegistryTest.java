@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.namesrv.route.RegistryLimits;
 import io.apogeemq.remoting.client.ClientConfig;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process with a heap small enough to be filled by the topics of one broker. */
+@Live
 class FullRegistryTest {
 
     /** The process; its argument is the directory of its files. */

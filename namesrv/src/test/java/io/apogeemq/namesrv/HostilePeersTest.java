@@ -4,6 +4,7 @@ import static io.apogeemq.namesrv.RunningNamesrv.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.RawPeer.Frame;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.WireJson;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Misbehaving peers: the server stays up and no other peer notices. */
+@Live
 class HostilePeersTest {
     private static final byte[] ROUTE_REQUEST = RawPeer.golden("001-j540-route-ok.req");
 

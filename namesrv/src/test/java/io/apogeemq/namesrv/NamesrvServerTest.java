@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.RunningNamesrv.Answer;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests of brokers, clients and tools over real sockets. */
+@Live
 class NamesrvServerTest {
     private static final RegisterBrokerRequestHeader MASTER = broker("b", 0, "10.0.0.1:10911");
     private static final RegisterBrokerRequestHeader SLAVE = broker("b", 1, "10.0.0.2:10911");

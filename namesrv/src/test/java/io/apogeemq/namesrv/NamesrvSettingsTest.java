@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.namesrv.RunningNamesrv.Answer;
 import io.apogeemq.remoting.code.RequestCode;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Settings at start, and changes by tools at run time. */
+@Live
 class NamesrvSettingsTest {
     @TempDir private Path home;
 

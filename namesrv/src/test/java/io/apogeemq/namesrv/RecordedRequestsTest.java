@@ -3,6 +3,7 @@ package io.apogeemq.namesrv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.RawPeer.Frame;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.JsonObject;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Repeats recorded requests of Apache RocketMQ 5.4.0 (and a 4.9.8 client); our answers must have
  * the same form as the recorded ones.
  */
+@Live
 class RecordedRequestsTest {
     private static final int OPAQUE = 424_242;
 

@@ -8,6 +8,7 @@ import static io.apogeemq.store.StoreFixture.open;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.store.dispatch.ArrivalListener;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A part of the log that the disk can't read any more. Touching it through the map raises SIGBUS, which ends
  * the process where the JVM does not expect it: that is why the store is opened by a child process.
  */
+@Live
 class BadSectorTest {
 
     private static final int MESSAGES = 300; // three files

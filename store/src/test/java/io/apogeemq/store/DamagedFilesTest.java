@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.Slow;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Every file and directory beside the log may be missing, cut, overwritten, or something else: the store
  * opens, serves every message at its offset, goes on numbering where it was, and says what was wrong.
  */
+@Slow
 class DamagedFilesTest {
     private static final int MESSAGES = 120; // of each queue: three files of 50 entries
 

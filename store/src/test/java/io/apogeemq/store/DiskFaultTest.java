@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.ManualClock;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Full disks and disks that lose a force, at every place where the store writes. */
+@Live
 class DiskFaultTest {
     private static final Predicate<Path> LOG = path -> path.toString().contains("commitlog");
     private static final Predicate<Path> QUEUES = path -> path.toString().contains("consumequeue");

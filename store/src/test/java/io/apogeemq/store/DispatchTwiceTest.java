@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.TopicName;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is derived from records as they are appended is what is derived from them when they are read again. */
+@Live
 class DispatchTwiceTest {
     private static final String[] TOPICS = {"a", "größe", TopicName.SCHEDULE, "%RETRY%g"};
     private static final int[] SYS_FLAGS = {0, 0, 0, 0, 0x1, 0x4, 0x8, 0xC, 0x80};

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.BatchOutcome;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Under light traffic, the thread that publishes a message also makes it visible. */
+@Live
 class EarlyEntriesTest {
 
     private final HandLoops loops = new HandLoops("dispatch");

@@ -3,6 +3,7 @@ package io.apogeemq.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.store.flush.FlushConfig;
 import io.apogeemq.store.flush.FlushConfig.FlushMode;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A disk that gets full under load, and has space again. On Linux a small one is mounted, by root or in
  * a user namespace of a child process; besides, one that only pretends, everywhere.
  */
+@Live
 class FullDiskTest {
 
     private static final String SIZE = "size=24m";

@@ -6,6 +6,7 @@ import static io.apogeemq.store.StoreFixture.copyTree;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.store.dispatch.ArrivalListener;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Index files go with the messages they lead to, and not before. */
+@Live
 class IndexRetentionTest {
 
     private static final String PADDING = "p".repeat(1000); // a log file holds about 110

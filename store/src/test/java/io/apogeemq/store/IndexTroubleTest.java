@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.RefusingFiles.Operation;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An index that can't go on stops nobody, and goes on by itself. */
+@Live
 class IndexTroubleTest {
 
     private static final Predicate<Path> INDEX = path -> path.getParent().endsWith("index");

@@ -7,6 +7,7 @@ import static io.apogeemq.store.KeyedStore.find;
 import static io.apogeemq.store.KeyedStore.open;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +24,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
 /** Any sequence of appends, restarts, crashes and losses of index files finds what a list would. */
+@Live
 class KeyQueryModelTest {
 
     private static final String[] KEYS = {"Aa", "BB", "k", "schlüssel", "ID"};

@@ -9,6 +9,7 @@ import static io.apogeemq.store.KeyedStore.messages;
 import static io.apogeemq.store.KeyedStore.open;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.store.query.KeyQuery;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Messages are found by key, and only those. */
+@Live
 class KeyQueryTest {
 
     private static final Clock CLOCK = Clock.SYSTEM;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.BatchEncoder;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The queue of a packed topic is derived from the log, like any other. Message n has the body n. */
+@Slow
 class PackedQueueTest {
     private static final int UNIT_BYTES = 46;
     private static final int UNITS_PER_FILE = 16;

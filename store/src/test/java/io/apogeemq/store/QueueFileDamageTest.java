@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.flush.FlushConfig;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Queue files that are damaged or outdated cost no message and no number: the log has them all. */
+@Live
 class QueueFileDamageTest {
 
     private static final int MESSAGES = 240; // five files of 50 entries

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.store.append.AppendOutcome;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a start finds after clean stops, crashes and damage. */
+@Live
 class RecoveryTest {
 
     private static final String LOG_FILE = "commitlog/00000000000000000000";

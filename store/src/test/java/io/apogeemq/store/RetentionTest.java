@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.store.RefusingFiles.Operation;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Old log files go, queues and readers follow, and nothing that is still needed goes. */
+@Live
 class RetentionTest {
 
     private static final String PADDING = "p".repeat(1000); // a log file holds about 115

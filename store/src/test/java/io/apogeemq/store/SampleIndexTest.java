@@ -5,6 +5,7 @@ import static io.apogeemq.store.StoreFixture.open;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.RecordDecoder;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Index files that Apache RocketMQ 5.4.0 left on disk. */
+@Live
 class SampleIndexTest {
 
     private static final int SLOTS = 100;

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.store.closed.ClosedStore;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queues that were written at the last stop and not forced: who may believe them, and who may not. */
+@Live
 class UnforcedQueuesTest {
     private static final int QUEUES = 3;
     private static final int MESSAGES = 20; // in each queue

@@ -13,6 +13,7 @@ import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.SystemProperties;
 import com.google.protobuf.ByteString;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
@@ -63,6 +64,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is sent again and what is not, against one scripted server that is name server and master. */
+@Live
 class ForwardingTest {
     private static final Duration LONG = Duration.ofSeconds(90);
 

@@ -5,6 +5,7 @@ import static io.apogeemq.broker.archive.ArchivingBroker.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A mistake that makes objects expire can be undone. */
+@Live
 class ArchiveDeletionTest {
 
     private static final Duration TWO_YEARS = Duration.ofDays(730);

@@ -11,6 +11,7 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.Tenant;
 import io.apogeemq.broker.metrics.Samples;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients read messages whose log files are gone. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Live
 class ArchiveReadTest {
     private static final int ARCHIVED = 120;
     private static final int ALL = 125;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.Retention;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which objects a master deletes, and which it leaves to an operator. */
+@Live
 class ArchiveUpkeepTest {
 
     @TempDir Path directory;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a master writes to its archive, and which log files it keeps until then. */
+@Live
 class ArchiveWriterTest {
 
     private static final String LONG = "+retention=400d";

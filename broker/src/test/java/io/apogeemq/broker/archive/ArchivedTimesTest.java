@@ -4,6 +4,7 @@ import static io.apogeemq.broker.archive.ArchivingBroker.succeeds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An archive with an object that was written while the clock was wrong. */
+@Live
 class ArchivedTimesTest {
     @TempDir Path store;
     @TempDir Path archive;

@@ -3,6 +3,7 @@ package io.apogeemq.broker.archive;
 import static io.apogeemq.broker.archive.ArchivingBroker.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.store.archive.ArchiveLocation;
 import java.io.RandomAccessFile;
@@ -13,6 +14,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class DetachedStoreTest {
 
     /** To open a named pipe blocks until somebody writes to it, as a frozen server does. */

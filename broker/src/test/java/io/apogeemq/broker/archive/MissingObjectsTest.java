@@ -4,6 +4,7 @@ import static io.apogeemq.broker.archive.ArchivingBroker.succeeds;
 import static io.apogeemq.broker.archive.ArchivingBroker.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.ResponseCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Something else than the broker deletes objects, as a lifecycle rule does. */
+@Live
 class MissingObjectsTest {
 
     @TempDir Path directory;

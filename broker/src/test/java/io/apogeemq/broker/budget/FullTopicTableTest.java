@@ -5,6 +5,7 @@ import static io.apogeemq.remoting.code.ResponseCode.SYSTEM_BUSY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The memory for topics is used up. Only the group CG has offsets. */
+@Live
 class FullTopicTableTest {
     @TempDir Path directory;
     private BrokerFixture broker;

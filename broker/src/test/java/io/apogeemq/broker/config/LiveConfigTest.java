@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
+import io.apogeemq.common.Quick;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigFile;
@@ -27,6 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Changes of settings at run time. */
+@Live
+@Quick
 class LiveConfigTest {
     @TempDir Path directory;
     private Path file;

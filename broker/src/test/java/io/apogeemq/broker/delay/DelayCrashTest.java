@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.apogeemq.common.Slow;
+import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.OwnThread;
 import io.apogeemq.store.crash.SeedRuns;
 import io.apogeemq.store.crash.SimulatedDisk;
@@ -17,6 +19,7 @@ import org.slf4j.LoggerFactory;
  * Delivers every delayed message once, whenever the power goes off and whatever timer files are lost or
  * damaged before each start.
  */
+@Slow
 class DelayCrashTest {
     private static final int SEEDS = 150;
     private static final int MOST_SEEDS = 400;
@@ -34,6 +37,7 @@ class DelayCrashTest {
     }
 
     @Test
+    @ManySeeds
     void deliversEveryAcceptedMessageOnce() {
         SeedRuns.playFixed("delayCuts", SEEDS, seed -> play(seed, disk -> disk, false));
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.RequestCode;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Messages with a delay level, sent to a running broker. */
+@Live
 class DelayLevelsTest {
     @TempDir Path directory;
 

@@ -3,6 +3,7 @@ package io.apogeemq.broker.feature;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.FailingTasks;
@@ -17,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+@Live
 class PeriodicTasksTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration OFTEN = Duration.ofMillis(100);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends to a topic with a quota. At one byte a second, its first message uses it up for the test. */
+@Live
 class SendQuotaTest {
     private static final String LIFT = "-quota.bytesPerSecond";
     private static final int LARGE = 500_000;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.send.dedup.Deduplicator;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** More one-way sends wait behind a repeat than de-duplication takes at a time. */
+@Live
 class WaitingRepeatsTest {
     private static final int SENDS = 2 * Deduplicator.MAX_WAITING_REQUESTS;
 

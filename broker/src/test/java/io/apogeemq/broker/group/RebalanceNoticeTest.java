@@ -3,6 +3,7 @@ package io.apogeemq.broker.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.state.JournalFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class RebalanceNoticeTest {
     private static final List<Integer> ONE_NOTICE =
             List.of(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.RecordedFrames;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.client.ClientConfig;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The broker assigns queues from a name server's route, over sockets. */
+@Live
 class ServerRebalanceTest {
     private static final String GROUP = "CG_goldenJ5"; // of the recorded heartbeat
     private static final String CLIENT = "192.0.2.2@push";

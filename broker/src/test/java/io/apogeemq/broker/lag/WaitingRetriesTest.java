@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.MessageExt;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Retries count for their group from the failure until they are in its retry topic. */
+@Live
 class WaitingRetriesTest {
     private static final int FILE_BYTES = 1 << 20;
     private static final int FILES_ON_DISK = 16;

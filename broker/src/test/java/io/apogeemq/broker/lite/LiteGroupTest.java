@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.pull.LongPollTable;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.LightQueueName;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group while its channels expire. The test tells it what the store has done, so it chooses the order. */
+@Live
 class LiteGroupTest {
     private static final HostAddress HOST = HostAddress.of(new byte[] {127, 0, 0, 1}, 10911);
 

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.group.LiteAttributes;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A wildcard group consumes many channels. {@code -Dlite.channels} sets how many; the heap and the time of a start are printed. */
+@Live
 class ManyChannelsTest {
     private static final int CHANNELS = Integer.getInteger("lite.channels", 11_000);
     private static final int AT_ONCE = 500;

@@ -8,6 +8,7 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.flow.FlowCalls;
 import io.apogeemq.broker.lag.GroupDriver;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The metrics of a running broker against what its clients have done. */
+@Live
 class BrokerMetricsTest {
     private static final String IN = "rocketmq_messages_in_total";
     private static final String LAG = "rocketmq_consumer_lag_messages";

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.flow.FlowCalls;
 import io.apogeemq.broker.lag.GroupDriver;
+import io.apogeemq.common.Live;
 import io.apogeemq.store.file.ForwardingFiles;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A master that gives up its role waits for the read that a scrape is in, and not for the rest. */
+@Live
 class ScrapeAtRoleEndTest {
     private static final String SCRAPER = "scraper";
     private static final String LAG = "rocketmq_consumer_lag_messages";

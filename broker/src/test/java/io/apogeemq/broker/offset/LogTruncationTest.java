@@ -10,6 +10,7 @@ import io.apogeemq.broker.group.ConsumerGroups;
 import io.apogeemq.broker.group.FakeConnection;
 import io.apogeemq.broker.lag.GroupDriver;
 import io.apogeemq.broker.state.RecentCut;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.code.RequestCode;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Consumers that had read beyond the end of the log after a power cut. */
+@Live
 class LogTruncationTest {
     private static final int LEFT = 5;
     private static final int REACHED = 9; // by a consumer, before the cut

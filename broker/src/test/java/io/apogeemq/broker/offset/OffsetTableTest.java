@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.json.WireJson;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Live
 class OffsetTableTest {
     /** As RocketMQ writes it: tabs, unquoted integer keys, a redundant table. */
     private static final String PEERS =

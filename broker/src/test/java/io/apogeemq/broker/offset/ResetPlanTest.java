@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.lag.GroupDriver;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Resets, clones and their previews on a running broker. */
+@Live
 class ResetPlanTest {
     private static final int RESET = RequestCode.INVOKE_BROKER_TO_RESET_OFFSET;
     private static final int CLONE = RequestCode.CLONE_GROUP_OFFSET;

@@ -12,6 +12,7 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.archive.ArchivingBroker;
 import io.apogeemq.broker.metrics.Samples;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Pops of archived messages. A body is a key and a number; those with a 3 are in the log. A restart empties the cache. */
+@Live
 class ArchivedPopTest {
     private static final String BY_KEY = "'attributes':{'+order':'key'}";
 

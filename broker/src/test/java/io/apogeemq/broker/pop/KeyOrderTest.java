@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups with {@code order=key}. The first character of a body is its key; "-" stands for none. */
+@Live
 class KeyOrderTest extends WithOneBroker {
     @Test
     void onlyMessagesOfOneKeyWaitForEachOther() {

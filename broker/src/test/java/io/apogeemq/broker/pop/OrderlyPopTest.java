@@ -7,6 +7,7 @@ import static io.apogeemq.remoting.code.ResponseCode.RECEIPT_EXPIRED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an orderly group gets again. Messages and counts are those that Apache's broker 5.5.1 gives. */
+@Live
 class OrderlyPopTest extends WithOneBroker {
     @Test
     void allFromTheFirstOpenMessageComesAgainWhenTheTimeEnds() {

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.metrics.Samples;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What administrators see of a group that pops, and do to it. Each test has a topic and a group of its own. */
+@Live
 class PopOperationsTest extends WithOneBroker {
     @Test
     void lagCountsLeasesAndRetriesButNotWhatIsAcknowledgedBehindThem() {

@@ -11,6 +11,7 @@ import io.apogeemq.broker.pull.LongPollTable;
 import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageExt;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Leases and offsets during power cuts at any operation of a simulated disk. Nothing that was not acknowledged is
  * lost, an orderly group skips nothing, and what was flushed before a cut is not repeated.
  */
+@Slow
 class PopPowerCutTest {
     private static final int SEEDS = Integer.getInteger("pop.seeds", 12);
     private static final int POWER_CUTS = 6;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.store.RefusingFiles;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What leases leave in the store, and what a broker makes of that. */
+@Live
 class PopRestartTest {
     @TempDir Path directory;
 

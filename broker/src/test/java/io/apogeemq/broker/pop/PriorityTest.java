@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.RequestCode;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A priority topic with four levels. The body of a message begins with its priority. */
+@Live
 class PriorityTest {
     private static final String RETRIES = "%RETRY%G_T";
 

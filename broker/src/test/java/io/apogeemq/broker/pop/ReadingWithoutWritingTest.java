@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.store.RefusingFiles;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups that the broker has never seen consume in every way while it can store nothing. */
+@Live
 class ReadingWithoutWritingTest {
     @TempDir Path directory;
 

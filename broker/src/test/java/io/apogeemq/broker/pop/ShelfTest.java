@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group puts off many more messages than it may have in flight. The body and the key of each are its number. */
+@Live
 class ShelfTest {
     private static final int MAILS = Integer.getInteger("shelf.mails", 1200);
     private static final String LIMIT = "maxPopLeasesPerGroup=100";

@@ -6,6 +6,7 @@ import static io.apogeemq.broker.pop.Popper.bodies;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group changes between clients that pull and clients that pop, and nobody sets a mode. */
+@Live
 class SwitchoverTest extends WithOneBroker {
     // ---- to pops
 

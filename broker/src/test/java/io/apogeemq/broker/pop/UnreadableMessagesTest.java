@@ -10,6 +10,7 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.DamagedStore;
 import io.apogeemq.broker.archive.ArchivingBroker;
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Consumers of messages that the log or a queue can't give. */
+@Live
 class UnreadableMessagesTest {
     @TempDir Path directory;
     private volatile boolean isBroken;

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.MessageModel;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pulls with SQL92 expressions: in the request, and from heartbeats. */
+@Live
 class SqlPullTest {
     private static final String TOPIC = "T";
     private static final String GROUP = "G";

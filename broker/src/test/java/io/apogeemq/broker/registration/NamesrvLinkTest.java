@@ -9,6 +9,7 @@ import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicConfigs;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.client.Caller;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Live
 class NamesrvLinkTest {
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private final List<Integer> received = new CopyOnWriteArrayList<>();

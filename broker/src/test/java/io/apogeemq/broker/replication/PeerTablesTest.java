@@ -3,6 +3,7 @@ package io.apogeemq.broker.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.replication.member.BrokerCalls;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** What a slave learns from the answers of RocketMQ's master. */
+@Live
 class PeerTablesTest {
     @Test
     void findsTheEndsOfQueuesWhoseMessagesHaveExpired() throws IOException {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The io threads of a synchronous master talk to its slave themselves. */
+@Live
 class ReplicaConnectionTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SENDS = 1000;

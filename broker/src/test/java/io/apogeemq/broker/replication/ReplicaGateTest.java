@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.access.RequestSignature;
 import io.apogeemq.remoting.code.RequestCode;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who gets an answer on the replication port. */
+@Live
 class ReplicaGateTest {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final Credentials INNER = new Credentials("servers", "the-secret");

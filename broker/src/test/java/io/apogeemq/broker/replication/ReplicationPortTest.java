@@ -8,6 +8,7 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.RecordedFrames;
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whoever sends nonsense to the replication port is disconnected, and nobody else notices. */
+@Live
 class ReplicationPortTest {
     private static final int TIMEOUT_MILLIS = 30_000;
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.group.RetryRules;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.MessageExt;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Messages that consumers send back, on a running broker whose delays are short. */
+@Live
 class SendBackTest {
     private static final int SEND_BACK = RequestCode.CONSUMER_SEND_MSG_BACK;
 

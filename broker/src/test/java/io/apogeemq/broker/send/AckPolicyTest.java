@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.CodeReply;
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.ack.Replicas;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.remoting.code.RequestRefused;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** When sends are acknowledged. */
+@Live
 class AckPolicyTest {
     private static final StoredHeader STORED =
             new StoredHeader(new byte[] {73}, 0, 0, "KEY", "R", true, "", DedupFields.OFF);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.RecordedFrames;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.remoting.client.ClientConfig;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replies pass through the broker to the client that waits for them. */
+@Live
 class ReplyMessageTest {
     private static final String REPLY_TOPIC = "SampleCluster_REPLY_TOPIC";
     private static final byte[] BODY = "answer".getBytes(StandardCharsets.UTF_8);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stored messages: batches, new topics, restarts, flushes. */
+@Live
 class StoredMessagesTest {
     @TempDir Path directory;
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.lite.LiteClient;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.RequestCode;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A topic whose retention is shorter than that of its broker. */
+@Live
 class TopicRetentionTest {
     private static final String LIGHT = "%LMQ%a";
 

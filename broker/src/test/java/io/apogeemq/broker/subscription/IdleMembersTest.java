@@ -3,6 +3,7 @@ package io.apogeemq.broker.subscription;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.subscription.Member.Way;
+import io.apogeemq.common.Live;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A member that has unsubscribed and stays connected keeps nothing from the others. */
+@Live
 class IdleMembersTest extends MembersFixture {
 
     @ParameterizedTest

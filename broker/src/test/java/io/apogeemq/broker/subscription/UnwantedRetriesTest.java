@@ -3,6 +3,7 @@ package io.apogeemq.broker.subscription;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.subscription.Member.Way;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.code.RequestCode;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retries that outlast the subscription which got their messages. */
+@Live
 class UnwantedRetriesTest extends MembersFixture {
 
     @Test

@@ -3,6 +3,7 @@ package io.apogeemq.broker.subscription;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.subscription.Member.Way;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.RequestCode;
 import java.time.Duration;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a queue passes after it has waited in vain for another member, in groups that take no copies. */
+@Live
 class WaitingQueuesTest extends MembersFixture {
 
     private Member payments;

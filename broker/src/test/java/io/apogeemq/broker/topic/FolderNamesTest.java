@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.store.file.ForwardingFiles;
 import io.apogeemq.store.file.StoreFiles;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Names on a file system that ignores case and has no '|', as that of Windows. */
+@Live
 class FolderNamesTest {
     @TempDir Path directory;
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.state.JournalFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.TopicConfig;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class TopicConfigsTest {
     @TempDir Path directory;
     private JournalFixture journals;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Timers, delayed messages and transactions whose topic changes while they wait. */
+@Live
 class ChangedTargetTest {
     private static final String TOPIC = "Orders";
     private static final String TIMER = "TIMER_DELAY_SEC\0013600\2";

@@ -18,6 +18,7 @@ import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.send.NoReplicas;
 import io.apogeemq.broker.state.JournalFixture;
 import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageExt;
@@ -68,6 +69,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * operation. In the end each committed message must be in its topic exactly once, and none that was
  * rolled back.
  */
+@Slow
 class TransactionCrashTest {
     private static final int FIRST_SEED = Integer.getInteger("transactions.firstSeed", 1);
     private static final int SEEDS = Integer.getInteger("transactions.seeds", 60);

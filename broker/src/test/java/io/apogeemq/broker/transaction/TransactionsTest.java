@@ -11,6 +11,7 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.transaction.TestProducer.Half;
 import io.apogeemq.broker.transaction.TestProducer.Question;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions on a running broker. */
+@Live
 class TransactionsTest {
     private static final String[] FAST = {"transactionTimeOut=0", "transactionCheckInterval=100"};
 

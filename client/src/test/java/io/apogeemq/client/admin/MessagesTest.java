@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Searches for a key on two brokers, one of which does not do what is asked. */
+@Live
 class MessagesTest {
     private final EventLoops loops = new EventLoops("test-io", 1, EventLoops.Transport.AUTO);
     private final FakeNameServer nameServer = new FakeNameServer(loops);

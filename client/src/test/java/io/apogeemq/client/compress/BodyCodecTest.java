@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.error.BodyCodecException;
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.SysFlag;
 import java.util.Arrays;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Bodies go and come back; hostile ones end at the bound. */
+@Slow
 class BodyCodecTest {
     private static final int MIB = 1024 * 1024;
 

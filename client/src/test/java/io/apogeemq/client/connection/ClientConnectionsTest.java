@@ -14,6 +14,7 @@ import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.MessageModel;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Heartbeats, requests of brokers, and the end of a client. */
+@Live
 class ClientConnectionsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 

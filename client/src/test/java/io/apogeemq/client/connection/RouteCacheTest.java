@@ -12,6 +12,7 @@ import io.apogeemq.client.error.NameServersUnreachableException;
 import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Routes: asked for once, kept while NameServers fail, and missing for three reasons. */
+@Live
 class RouteCacheTest {
     private final EventLoops loops = new EventLoops("fake-io", 1, EventLoops.Transport.AUTO);
     private FakeNameServer one;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.List;
 import java.util.Set;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@Live
 class BrokerGroupViewTest {
     private final EventLoops loops = new EventLoops("fake-io", 1, EventLoops.Transport.AUTO);
     private final FakeNameServer nameServer = new FakeNameServer(loops);

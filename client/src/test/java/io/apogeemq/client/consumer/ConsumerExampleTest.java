@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.client.examples.ConsumerExample;
+import io.apogeemq.common.Live;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples of the guide do what they say. */
+@Live
 class ConsumerExampleTest {
     private final ScriptedBroker broker = new ScriptedBroker();
     private final List<String> consumed = new CopyOnWriteArrayList<>();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.compress.BodyCodec;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.CompressionType;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of messages that a listener fails on. */
+@Live
 class FailedMessagesTest {
     private static final String TOPIC = "orders";
     private static final String RETRY_TOPIC = "%RETRY%billing";

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a consumer does differently for a very fast listener. The clock decides how fast that is. */
+@Live
 class FastListenerTest {
     private static final String TOPIC = "orders";
 

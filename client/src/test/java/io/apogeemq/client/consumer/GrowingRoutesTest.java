@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What a consumer whose topics are missing costs the NameServers. */
+@Live
 class GrowingRoutesTest {
     private static final String RETRIES = "%RETRY%billing";
 

@@ -3,6 +3,7 @@ package io.apogeemq.client.consumer;
 import static org.awaitility.Awaitility.await;
 
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A broker that does not tell its offsets, beside one that works. */
+@Live
 class HungBrokerTest {
     private static final Set<String> TOPICS = Set.of("invoices", "orders", "payments");
 

@@ -3,6 +3,7 @@ package io.apogeemq.client.consumer;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A broker that no longer has the offset it is asked for, while the listener is slow. */
+@Live
 class OffsetCorrectionTest {
     private static final String TOPIC = "orders";
     private static final MessageQueue Q0 = ScriptedBroker.queue(TOPIC, 0);

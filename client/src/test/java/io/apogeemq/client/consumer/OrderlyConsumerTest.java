@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
@@ -24,6 +25,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+@Live
 class OrderlyConsumerTest {
     private static final String TOPIC = "orders";
     private static final MessageQueue Q0 = ScriptedBroker.queue(TOPIC, 0);

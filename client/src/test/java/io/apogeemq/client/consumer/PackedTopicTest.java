@@ -9,6 +9,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.PulledMessages;
 import io.apogeemq.client.compress.BodyCodec;
 import io.apogeemq.client.compress.UnpackedMessages;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.common.message.CompressionType;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Consumers of a topic whose records are whole batches. */
+@Live
 class PackedTopicTest {
     private static final String TOPIC = "logs";
     private static final MessageQueue Q0 = ScriptedBroker.queue(TOPIC, 0);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.compress.BodyCodec;
 import io.apogeemq.client.error.ClientConfigException;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.CompressionType;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class PushConsumerTest {
     private static final String TOPIC = "orders";
     private static final MessageQueue Q0 = ScriptedBroker.queue(TOPIC, 0);

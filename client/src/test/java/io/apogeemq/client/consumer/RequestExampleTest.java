@@ -7,6 +7,7 @@ import io.apogeemq.client.examples.RequestExample;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 /** The price service of the guide replies to what it is asked. */
+@Live
 class RequestExampleTest {
     @Test
     void theServiceRepliesWithThePrice() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apogeemq.client.error.ClientConfigException;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Conditions are checked and evaluated by the broker. */
+@Live
 class SqlFilterTest {
     private static final String TOPIC = "orders";
     private static final MessageQueue QUEUE = ScriptedBroker.queue(TOPIC, 0);

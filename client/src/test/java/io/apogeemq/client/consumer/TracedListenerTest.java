@@ -12,6 +12,7 @@ import io.apogeemq.client.trace.TraceRecord;
 import io.apogeemq.client.trace.TraceRecord.Consumed;
 import io.apogeemq.client.trace.TraceRecord.Delivered;
 import io.apogeemq.client.trace.TraceRecord.Result;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@Live
 class TracedListenerTest {
     @Test
     void tracesTheBeginningAndTheEndOfEachCall() throws Exception {

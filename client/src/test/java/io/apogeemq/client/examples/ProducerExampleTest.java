@@ -8,6 +8,7 @@ import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The quoted examples do what the guide says. */
+@Live
 class ProducerExampleTest {
     private final EventLoops loops = new EventLoops("fake-io", 1, EventLoops.Transport.AUTO);
     private FakeNameServer nameServer;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.error.ClientConfigException;
+import io.apogeemq.common.Live;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** The JDBC store with H2, and what does not depend on the database. */
+@Live
 class H2IdStoreTest extends JdbcScenarios {
     // Ignores case, as MySQL, MariaDB and SQL Server do by default.
     private final String url =

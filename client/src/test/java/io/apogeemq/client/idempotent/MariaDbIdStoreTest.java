@@ -3,6 +3,8 @@ package io.apogeemq.client.idempotent;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterAll;
@@ -15,6 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The JDBC store with MariaDB, whose usual collations ignore case, accents and trailing spaces. */
 @EnabledIfSystemProperty(named = MariaDbServer.ENABLED, matches = "true")
+@Live
+@GateOnly
 class MariaDbIdStoreTest extends JdbcScenarios {
     @TempDir private static Path folder;
     private static MariaDbServer server;

@@ -15,6 +15,7 @@ import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.examples.IdempotentExample;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Live
 class MemoryIdStoreTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

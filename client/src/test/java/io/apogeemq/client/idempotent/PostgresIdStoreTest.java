@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apogeemq.client.examples.IdempotentExample;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterAll;
@@ -13,6 +15,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The JDBC store with PostgreSQL, where any failed statement aborts its transaction. */
 @EnabledIfSystemProperty(named = PostgresServer.ENABLED, matches = "true")
+@Live
+@GateOnly
 class PostgresIdStoreTest extends JdbcScenarios {
     private static PostgresServer server;
 

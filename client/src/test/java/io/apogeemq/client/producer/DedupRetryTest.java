@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Retries and receipts of a producer whose topic de-duplicates. */
+@Live
 class DedupRetryTest {
     private static final Message MESSAGE = Message.of("orders", new byte[1]);
     private static final SendOptions SHORT = SendOptions.DEFAULT.withTimeout(Duration.ofSeconds(2));

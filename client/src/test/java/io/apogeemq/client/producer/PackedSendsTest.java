@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageProperties;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a producer sends to a topic that stores whole batches. */
+@Live
 class PackedSendsTest {
     private static final Message MESSAGE = Message.of("logs", new byte[100]);
     private static final List<Message> THREE = Collections.nCopies(3, MESSAGE);

@@ -17,6 +17,7 @@ import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.client.error.ProducerBusyException;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.BatchDecoder;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.Message;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a broker gets from a producer, and what the producer makes of its answers. */
+@Live
 class ProducerTest {
     private final EventLoops loops = new EventLoops("fake-io", 1, EventLoops.Transport.AUTO);
     private FakeNameServer nameServer;

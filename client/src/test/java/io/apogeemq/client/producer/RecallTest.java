@@ -10,6 +10,7 @@ import io.apogeemq.client.error.InvalidMessageException;
 import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.send.RecallHandle;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a broker is asked when a message is recalled, and what the application is told. */
+@Live
 class RecallTest {
     private static final String HANDLE = new RecallHandle("orders", "broker-b", 5, "id-1").text();
 

@@ -15,6 +15,7 @@ import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.topic.MessageQueue;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How messages that are sent one by one gather in batches, and part again. */
+@Live
 class SendLineTest {
     private static final SendOptions TO_FIRST_QUEUE =
             SendOptions.DEFAULT.withSelector((queues, message) -> queues.get(0));

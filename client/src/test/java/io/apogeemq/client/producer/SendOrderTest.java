@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.PropertyKeys;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What one thread sends to one place arrives in order, whatever the kind of message and of call. */
+@Live
 class SendOrderTest {
     private static final List<String> BODIES =
             IntStream.range(0, 100).mapToObj(i -> "m" + i).toList();

@@ -14,6 +14,7 @@ import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a producer does when brokers refuse, fail, are slow or are gone. */
+@Live
 class SendRetryTest {
     private static final Message MESSAGE =
             Message.of("orders", "hello".getBytes(StandardCharsets.UTF_8));

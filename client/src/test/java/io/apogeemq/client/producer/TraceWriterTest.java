@@ -14,6 +14,7 @@ import io.apogeemq.client.fake.FakeNameServer;
 import io.apogeemq.client.trace.TraceRecord;
 import io.apogeemq.client.trace.TraceRecord.Kind;
 import io.apogeemq.client.trace.TraceRecord.Sent;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a producer writes to the trace topic, and that this holds up nobody. */
+@Live
 class TraceWriterTest {
     private static final String TRACES = "RMQ_SYS_TRACE_TOPIC";
 

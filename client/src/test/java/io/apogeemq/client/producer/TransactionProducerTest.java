@@ -17,6 +17,7 @@ import io.apogeemq.client.error.InvalidMessageException;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.Message;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a broker is told about transactions, and what the application is. */
+@Live
 class TransactionProducerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Message MESSAGE =

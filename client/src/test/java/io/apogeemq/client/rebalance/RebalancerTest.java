@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.topic.MessageQueue;
@@ -17,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
+@Live
 class RebalancerTest {
     private static final Duration NEVER = Duration.ofDays(1);
     private static final MessageQueue Q0 = new MessageQueue("orders", "broker-a", 0);

@@ -13,6 +13,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.error.ClientConfigException;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.remoting.json.JsonObject;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Looking at a backlog and moving groups, in a cluster of two masters. */
+@Live
 class BacklogCommandsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -14,6 +14,7 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Inspections;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** A NameServer, a controller and a broker with access control. Every secret begins with {@link #HUSH}. */
+@Live
 class BundleTest {
     private static final String HUSH = "hush-";
     private static final Credentials ROOT = new Credentials("root", "hush-root");

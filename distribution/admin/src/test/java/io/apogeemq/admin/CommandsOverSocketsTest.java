@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.remoting.json.JsonArray;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands against a NameServer and a Broker in this process. */
+@Live
 class CommandsOverSocketsTest {
     private static final String CLUSTER = "DefaultCluster";
 

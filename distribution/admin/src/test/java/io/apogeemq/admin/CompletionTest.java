@@ -3,6 +3,7 @@ package io.apogeemq.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.OsProcess;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tries the generated scripts in the real shells. */
+@Live
 class CompletionTest {
     /** Calls the function as bash does after the words of each argument. */
     private static final String BASH =

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.e2e.Deadline;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code topicDivert} and {@code copyJobs}, with a topic on two brokers. */
+@Live
 class DivertCommandTest {
     private static final int MESSAGES = 400;
     private static final int CONSUMED = 10; // of each of the four queues

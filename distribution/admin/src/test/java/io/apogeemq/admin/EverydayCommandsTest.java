@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators do every day, in a cluster of two masters. */
+@Live
 class EverydayCommandsTest {
     @TempDir static Path home;
     private static StandaloneServer first;

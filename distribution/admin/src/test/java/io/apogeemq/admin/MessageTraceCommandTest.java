@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The trace of a message, from the clients through the broker to the operator. */
+@Live
 class MessageTraceCommandTest {
     @TempDir static Path home;
     private static StandaloneServer server;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerContents;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Topics and groups go from a cluster of two brokers through files to a cluster of one. */
+@Live
 class MetadataCommandsTest {
     @TempDir static Path home;
     private static TwoBrokers source;

@@ -3,6 +3,7 @@ package io.apogeemq.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * One scripted server plays the NameServer and a broker, and knows only requests of RocketMQ 4.9. The
  * take-over tests run the command on Apache's 5.x servers.
  */
+@Live
 class MigrateCheckTest {
     private static final String OF_4_9 =
             "sendMessageThreadPoolNums=4 brokerClusterName=C storePathRootDir=/store fileReservedTime=72 ";

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Deadline;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which stopped replica sets a command waits for, and which count as retired. */
+@Live
 class MissingSetTest {
     private static final String CREATE = "updateTopic -c DefaultCluster -t orders";
     private static final String LIST = "quotaList -c DefaultCluster";

@@ -11,6 +11,7 @@ import io.apogeemq.client.consumer.FilterExpression;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.TagHash;
 import io.apogeemq.common.topic.MessageQueue;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands for permissions, NameServers, members and the contents of queues. */
+@Live
 class OperatorCommandsTest {
     @TempDir static Path home;
     private static TwoBrokers cluster;

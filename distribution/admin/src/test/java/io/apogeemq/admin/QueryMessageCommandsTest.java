@@ -11,6 +11,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.FilterExpression;
 import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.remoting.code.RequestCode;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that find single messages, against a NameServer and a Broker in this process. */
+@Live
 class QueryMessageCommandsTest {
     @TempDir static Path home;
     private static StandaloneServer server;

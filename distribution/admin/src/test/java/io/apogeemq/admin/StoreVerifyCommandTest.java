@@ -3,6 +3,7 @@ package io.apogeemq.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.server.StandaloneServer;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command storeVerify against a broker that is at work. */
+@Live
 class StoreVerifyCommandTest {
     private static final int MESSAGES = 20;
     private static final int RECORDS = MESSAGES + 1; // with the creation of their topic

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.namesrv.NamesrvConfig;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The loads of {@code bench} that use many topics, or much memory. */
+@Live
 class BenchTopicsTest {
     @TempDir static Path home;
     private static StandaloneServer server;

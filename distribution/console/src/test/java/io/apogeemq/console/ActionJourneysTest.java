@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
-import io.apogeemq.common.Slow;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -33,7 +34,8 @@ import org.openqa.selenium.Keys;
 
 /** Each action on topics, groups and users in a real browser. {@code -Dforms=FOLDER} keeps a picture of each form. */
 @EnabledIfSystemProperty(named = "nightly", matches = "true")
-@Slow
+@Live
+@GateOnly
 class ActionJourneysTest {
     private static Browser browser;
     private static ConsoleCluster cluster;

@@ -10,6 +10,7 @@ import io.apogeemq.admin.MqAdmin;
 import io.apogeemq.admin.all.AllCommands;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Inspections;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.Deadline;
 import java.io.ByteArrayOutputStream;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Walks every command and every action of the console while a replica set has left the routes, and with
  * an option given twice. A new command or action must be put into one of the lists here.
  */
+@Live
 class ChangeWalkTest {
     /** They fail, name the set, and change nothing. */
     private static final List<String> REFUSING =

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.json.JsonObject;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The API for topics and brokers, on a master with a slave, and a second master. */
+@Live
 class ClusterApiTest {
 
     private static ConsoleCluster cluster;

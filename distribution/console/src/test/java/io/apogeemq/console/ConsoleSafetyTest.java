@@ -11,6 +11,7 @@ import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The promises of safety, on every route that there is. */
+@Live
 class ConsoleSafetyTest {
     private static final String SECRET = "s3cr3t-c0ntent!";
     private static final String CREATION = "{\"topic\":\"planted\"}";

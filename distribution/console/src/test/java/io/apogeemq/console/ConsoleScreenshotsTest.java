@@ -2,7 +2,8 @@ package io.apogeemq.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.common.Slow;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -30,7 +31,8 @@ import org.openqa.selenium.Keys;
  * -Dconsole.pages=REGEX} chooses pictures by name.
  */
 @EnabledIfSystemProperty(named = "console.screenshots", matches = "\\d+")
-@Slow
+@Live
+@GateOnly
 class ConsoleScreenshotsTest {
     private static final Path FOLDER = Path.of("target", "screenshots");
 

@@ -6,7 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.consumer.PushConsumer;
-import io.apogeemq.common.Slow;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import java.nio.file.Path;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** What operators do with messages and groups, in a real browser. */
-@Slow
+@Live
+@GateOnly
 class MessagingJourneysTest {
     private static Browser browser;
     private static ConsoleCluster cluster;

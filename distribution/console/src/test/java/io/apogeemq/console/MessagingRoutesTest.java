@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.console.frame.Policy;
 import io.apogeemq.console.frame.Room;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Walks every route about messages and groups, so that none can be added that forgets the rules. */
+@Live
 class MessagingRoutesTest {
     private static final String SECRET = "s3cret";
     private static final String MARKUP = "<img/src=x>\"'";

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.producer.Producer;
-import io.apogeemq.common.Slow;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -30,7 +30,7 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.Rectangle;
 
 /** The frame, the overview, topics and brokers in a real browser. */
-@Slow
+@Live
 class UserJourneysTest {
     private static final String HOSTILE = "<img/src=x/onerror=alert(1)>\"'</td>";
 

@@ -3,6 +3,7 @@ package io.apogeemq.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.ApacheTools;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares our mqadmin with Apache's, and lets Apache's ask our brokers. */
+@GateOnly
 class ApacheCommandsIT {
     private static final Path FOLDER = Install.folderFor(ApacheCommandsIT.class);
     private static TwoBrokers cluster;

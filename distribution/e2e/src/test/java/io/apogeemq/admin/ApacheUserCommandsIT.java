@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.ApacheTools;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Apache's mqadmin manages the users of our broker: release 5 its table, release 4 its ACL file. */
+@GateOnly
 class ApacheUserCommandsIT {
     private static final Path FOLDER = Install.folderFor(ApacheUserCommandsIT.class);
     private static final Path ACL_FILE = FOLDER.resolve("plain_acl.yml");

@@ -3,6 +3,7 @@ package io.apogeemq.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.OurServers;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of the archive's guide print what the guide shows. */
+@GateOnly
 class GuideIT {
     private static final Path HOME = Install.shared().home();
     private static final Path FOLDER = Install.folderFor(GuideIT.class);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.message.Message;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * themselves: while they do, an application goes on sending and consuming without one failure, the
  * servers stay up and small, and their logs stay short.
  */
+@GateOnly
 class HostileBytesIT {
     private static final Path FOLDER = Install.folderFor(HostileBytesIT.class);
     private static final long SEED = 20_261_122;

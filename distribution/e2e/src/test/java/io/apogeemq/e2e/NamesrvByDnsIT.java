@@ -2,6 +2,7 @@ package io.apogeemq.e2e;
 
 import static org.awaitility.Awaitility.await;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.client.Caller;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** One name for several name servers. The broker's JVM resolves names only by a file of the test. */
 @EnabledOnOs(OS.LINUX) // all of 127.0.0.0/8 is loopback there
+@GateOnly
 class NamesrvByDnsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

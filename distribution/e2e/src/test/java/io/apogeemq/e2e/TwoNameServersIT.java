@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** NameServers know nothing of each other: any one of them is enough, and comes back by itself. */
+@GateOnly
 class TwoNameServersIT {
     private static final Path FOLDER = Install.folderFor(TwoNameServersIT.class);
     private static final Duration LEARNS_WITHIN = Duration.ofSeconds(15);

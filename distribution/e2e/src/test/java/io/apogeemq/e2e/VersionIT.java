@@ -3,6 +3,7 @@ package io.apogeemq.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Every program of the archive tells its version, and the commit that it was built from. */
+@GateOnly
 class VersionIT {
     @Test
     void everyProgramPrintsTheVersionOfTheArchive() throws IOException {

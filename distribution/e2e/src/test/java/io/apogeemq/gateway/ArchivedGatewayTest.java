@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A gRPC consumer that is reset to a time before the oldest log file. */
+@Live
+@GateOnly
 class ArchivedGatewayTest {
     private static final String TOPIC = "Orders";
     private static final String GROUP = "G";

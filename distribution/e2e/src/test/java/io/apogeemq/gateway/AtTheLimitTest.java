@@ -14,6 +14,7 @@ import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.budget.MemoryBudget;
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker and its gateway have the smallest default memory, and all clients come from one address. */
+@Live
 class AtTheLimitTest {
     private static final int MIB = 1 << 20;
 

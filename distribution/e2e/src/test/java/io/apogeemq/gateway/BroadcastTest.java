@@ -20,6 +20,7 @@ import apache.rocketmq.v2.Message;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.error.ClientException;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.ClientGroup;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups with {@code broadcast=true} on two masters that stay. Each test has a topic and a group of one name. */
+@Live
 class BroadcastTest {
     @TempDir static Path directory;
     private static GatewayCluster cluster;

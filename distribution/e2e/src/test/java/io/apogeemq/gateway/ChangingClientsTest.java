@@ -10,6 +10,8 @@ import apache.rocketmq.v2.Message;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.e2e.Deadline;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application keeps its group while it moves between a remoting client, which pulls, and an SDK. */
+@Live
+@GateOnly
 class ChangingClientsTest {
     private static final Duration DELAY = Duration.ofHours(1);
     private static final Set<String> FAILING = Set.of("k1", "k3", "k5", "k7", "k9");

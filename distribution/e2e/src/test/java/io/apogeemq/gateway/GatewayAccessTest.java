@@ -11,6 +11,7 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.TransactionResolution;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A gateway signs as a server, and yet each client has its own rights and no others. */
+@Live
 class GatewayAccessTest {
     private static final String SECRET = "secret-of-all-users";
 

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import apache.rocketmq.v2.Code;
 import io.apogeemq.admin.doctor.Doctor;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.AddressSet;
 import io.apogeemq.common.access.Credentials;
@@ -69,6 +71,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A gateway without a broker in its process, as {@code mqproxy} runs it. */
+@Live
+@GateOnly
 class GatewayAloneTest {
     private static final Credentials ROOT = new Credentials("root", "secret-of-root");
     private static final Credentials SERVERS = new Credentials("servers", "secret-of-servers");

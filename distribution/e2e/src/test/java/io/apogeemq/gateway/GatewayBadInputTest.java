@@ -27,6 +27,7 @@ import apache.rocketmq.v2.TelemetryCommand;
 import com.google.protobuf.ByteString;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.e2e.Deadline;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that send what no SDK would, or stop half way. A well-behaved one must notice nothing. */
+@Live
 class GatewayBadInputTest {
     private static final int MIB = 1024 * 1024;
     private static final String SEND =

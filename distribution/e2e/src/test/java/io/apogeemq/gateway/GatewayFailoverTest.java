@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Nightly;
@@ -24,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Masters that come and go behind a gateway that stays, and a gateway that stops. */
+@Live
+@GateOnly
 class GatewayFailoverTest {
     @TempDir Path directory;
 

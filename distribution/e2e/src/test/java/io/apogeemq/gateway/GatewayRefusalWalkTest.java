@@ -9,6 +9,8 @@ import io.apogeemq.admin.doctor.Doctor;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Verdict;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.grpc.Gateway;
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Walks the RPCs and the places where a gRPC call is refused, and finds each in the doctor. */
+@Live
+@GateOnly
 class GatewayRefusalWalkTest {
     private GatewayCluster cluster;
     private Gateway gateway;

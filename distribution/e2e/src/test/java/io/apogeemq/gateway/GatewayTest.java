@@ -39,6 +39,7 @@ import io.apogeemq.admin.operation.MessageSkip;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.LocatedMessage;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.CompressionType;
@@ -47,7 +48,6 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.e2e.Deadline;
-import io.apogeemq.e2e.Quick;
 import io.apogeemq.grpc.Gateway;
 import io.apogeemq.grpc.message.Times;
 import io.apogeemq.grpc.status.Statuses;
@@ -75,7 +75,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two masters, each with a gateway. Most calls go to the gateway of the one that has no part in them. */
-@Quick
+@Live
 class GatewayTest {
     @TempDir static Path directory;
     private static GatewayCluster cluster;

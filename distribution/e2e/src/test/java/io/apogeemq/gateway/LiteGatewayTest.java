@@ -17,6 +17,8 @@ import apache.rocketmq.v2.SyncLiteSubscriptionRequest;
 import com.google.common.util.concurrent.Futures;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -32,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lite topics over gRPC, with a client that repeats nothing. */
+@Live
+@GateOnly
 class LiteGatewayTest {
     @TempDir Path directory;
 

@@ -12,6 +12,8 @@ import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.ReceiveMessageResponse;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.replication.Patience;
@@ -29,6 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Messages that a push consumer works on while its gateway stops or its master hands over. */
+@Live
+@GateOnly
 class MovingClientsTest {
     /** Most of a held lease. Twice this time outlasts it. */
     private static final Duration WORK = Duration.ofSeconds(40);

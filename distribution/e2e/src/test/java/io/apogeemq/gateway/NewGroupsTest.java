@@ -17,6 +17,8 @@ import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.QueuePermission;
@@ -33,6 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group that nobody has created keeps the order of a FIFO topic. */
+@Live
+@GateOnly
 class NewGroupsTest {
     private GatewayCluster cluster;
     private BrokerServer a;

@@ -16,6 +16,8 @@ import apache.rocketmq.v2.QueryRouteResponse;
 import apache.rocketmq.v2.SendResultEntry;
 import apache.rocketmq.v2.TransactionResolution;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.grpc.Gateway;
 import io.apogeemq.grpc.message.Times;
@@ -30,6 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first send creates a topic, and nothing else does. Two masters, each with a gateway. */
+@Live
+@GateOnly
 class NewTopicsTest {
     @TempDir static Path directory;
     private static GatewayCluster cluster;

@@ -28,6 +28,7 @@ import apache.rocketmq.v2.TelemetryCommand;
 import com.google.protobuf.ByteString;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.MessageExt;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What single SDKs, or single releases of them, rely on. The calls imitate theirs. */
+@Live
 class SdkHabitsTest {
     private static final int MIB = 1024 * 1024;
 

@@ -16,6 +16,8 @@ import apache.rocketmq.v2.ReceiveMessageRequest;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.MessageQueue;
@@ -40,6 +42,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A simple consumer names one replica set in each receive, and is served by all. */
+@Live
+@GateOnly
 class SeveralSetsTest {
     private GatewayCluster cluster;
     private BrokerServer a;

@@ -16,6 +16,7 @@ import apache.rocketmq.v2.SendResultEntry;
 import apache.rocketmq.v2.TransactionResolution;
 import com.google.protobuf.ByteString;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.common.topic.TopicConfig;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A send that is stored but not safe fails, and SDKs repeat it. The master "a" has no slave at first. */
+@Live
 class UnconfirmedSendsTest {
     @TempDir Path directory;
     private GatewayCluster cluster;

@@ -3,10 +3,11 @@ package io.apogeemq.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Quick;
 import io.apogeemq.common.group.GroupKind;
 import io.apogeemq.common.topic.TopicKind;
 import io.apogeemq.e2e.Nightly;
-import io.apogeemq.e2e.Quick;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -63,6 +64,7 @@ class CombinationsTest {
 
     @ParameterizedTest
     @EnumSource
+    @GateOnly
     void keepsAllMessagesAndTheirOrderOrIsRefused(Operation operation) {
         List<List<TopicKind>> topics = new ArrayList<>(Pairing.singleKinds());
         if (Nightly.IS_ON || !ONLY.isEmpty()) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.SeedRuns;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation notices bugs that are planted in the servers. {@code -Dmistake=NAME} tries one. */
+@GateOnly
 class MistakesTest {
     private static final int MOST_SEEDS = 2000;
 

@@ -2,8 +2,9 @@ package io.apogeemq.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Quick;
 import io.apogeemq.e2e.Nightly;
-import io.apogeemq.e2e.Quick;
 import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.SeedRuns;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ class NodesTest {
 
     @Test
     @ManySeeds
+    @GateOnly
     void noAccidentHidesAConfirmedMessage() {
         Long replayed = Long.getLong("crash.seed");
         if (replayed != null) {

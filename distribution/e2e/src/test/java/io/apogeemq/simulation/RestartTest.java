@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.connection.TopicRoute;
+import io.apogeemq.common.Quick;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.TransactionType;
-import io.apogeemq.e2e.Quick;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.common.Quick;
 import io.apogeemq.common.io.AtomicFile;
-import io.apogeemq.e2e.Quick;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

@@ -2,8 +2,9 @@ package io.apogeemq.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Quick;
 import io.apogeemq.e2e.Nightly;
-import io.apogeemq.e2e.Quick;
 import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.SeedRuns;
 import java.util.stream.LongStream;
@@ -43,6 +44,7 @@ class SimulationTest {
 
     @Test
     @ManySeeds
+    @GateOnly
     void aSeedAlwaysHasTheSameHistory() {
         SeedRuns.playEach(
                 "replays",

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+@Live
 class HttpServerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String END = " HTTP/1.1\r\nConnection: close\r\n\r\n";

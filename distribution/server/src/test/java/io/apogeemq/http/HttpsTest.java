@@ -3,6 +3,7 @@ package io.apogeemq.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.tls.KeyFiles;
 import io.apogeemq.remoting.tls.TestAuthority;
@@ -22,6 +23,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class HttpsTest {
     @Test
     void onlyProbesAreServedWithoutARequiredCertificate(@TempDir Path folder) throws Exception {

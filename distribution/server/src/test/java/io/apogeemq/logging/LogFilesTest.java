@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.access.AuditLog;
 import io.apogeemq.remoting.json.JsonObject;
@@ -20,6 +21,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Slow
 class LogFilesTest {
     @TempDir Path directory;
 

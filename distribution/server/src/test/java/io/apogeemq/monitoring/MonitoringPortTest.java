@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.TestPorts;
@@ -35,6 +36,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+@Live
 class MonitoringPortTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final String ANY_PORT = "metricsPromExporterPort=0";

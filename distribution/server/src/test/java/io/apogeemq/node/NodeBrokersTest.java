@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.MetricsKeys;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.remoting.machine.Machine;
@@ -25,6 +26,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class NodeBrokersTest {
     @TempDir Path folder;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.ConfigValues;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Options, exit codes and what is printed. */
+@Live
 class BrokerMainTest {
     @TempDir Path home;
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -10,6 +10,7 @@ import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.examples.RequestExample;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each master creates a topic when it gets its first message, so consumers see the route grow. */
+@Live
 class FirstUseOfTopicTest {
     @TempDir Path home;
 

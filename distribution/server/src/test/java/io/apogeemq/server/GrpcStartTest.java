@@ -9,6 +9,7 @@ import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.GrpcKeys;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a port that is taken does to the start. */
+@Live
 class GrpcStartTest {
     @TempDir Path directory;
     private final List<String> warnings = new ArrayList<>();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The command lines with which RocketMQ starts a broker and its proxy in one process. */
+@Live
 class LocalProxyTest {
     @TempDir Path home;
     private final StartWarnings warnings = new StartWarnings();

@@ -13,6 +13,7 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.QueuePermission;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker that gets its name servers from an address server on loopback. */
+@Live
 class NamesrvLookupTest {
     @TempDir Path folder;
     private final Parts parts = new Parts();

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -58,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends every request code to a broker, a name server and a controller with access control. Whatever
  * is not refused is listed here. {@code -Ddocs.write=true} writes the manual's table of permissions.
  */
+@Live
 class RequestWalkTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Path MANUAL = Path.of("../..", "docs", "reference", "permissions.md");

@@ -14,6 +14,7 @@ import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
             "transactionCheckInterval=3600000",
             "transactionCheckMax=10000" // every step asks, however slow the answer is
         })
+@Live
 class AdvanceClockTest {
     private final EmbeddedBroker broker;
 

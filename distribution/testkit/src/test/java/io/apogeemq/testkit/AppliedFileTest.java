@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.Live;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @WithEmbeddedBroker(
         apply = "src/test/resources/shop.yaml",
         addressProperties = {})
+@Live
 class AppliedFileTest {
     @Test
     void startsWithTheTopicsAndGroupsOfTheFile(EmbeddedBroker broker) {

@@ -12,6 +12,8 @@ import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.consumer.PullConsumer;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
+import io.apogeemq.common.Quick;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.tls.ClientTls;
 import java.io.IOException;
@@ -25,6 +27,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Start and stop. */
+@Live
+@Quick
 class EmbeddedBrokerTest {
     private final Set<Thread> threadsBefore = Thread.getAllStackTraces().keySet();
 

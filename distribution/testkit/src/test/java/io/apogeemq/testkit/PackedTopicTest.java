@@ -11,6 +11,7 @@ import io.apogeemq.client.consumer.FilterExpression;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendReceipt;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.Message;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Our client and our broker agree about the single messages in compressed batches. */
 @WithEmbeddedBroker(settings = "enablePropertyFilter=true")
+@Live
 class PackedTopicTest {
     private static final int COUNT = 300;
 

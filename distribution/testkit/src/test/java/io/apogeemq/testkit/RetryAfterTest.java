@@ -7,6 +7,7 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Retries that wait longer than any delay level. */
 @WithEmbeddedBroker
+@Live
 class RetryAfterTest {
     /** The broker's default {@code timerMaxDelaySec} is 72 hours. */
     @ParameterizedTest

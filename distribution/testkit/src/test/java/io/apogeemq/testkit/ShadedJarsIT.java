@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.File;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The two jars that applications put beside libraries of their own. */
+@Slow
 class ShadedJarsIT {
     private static final String JAR = "-" + System.getProperty("apogeemq.version") + ".jar";
     private static final String KIT = "target/apogeemq-testkit" + JAR;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** The nested classes note their brokers, which are compared when all have ended. */
+@Live
 class WithEmbeddedBrokerTest {
     private static final String PROPERTY = "rocketmq.name-server";
     private static final Map<String, EmbeddedBroker> SEEN = new HashMap<>();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.namesrv.Samples;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class ControllerMonitoringTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final String MASTERS = "apogee_controller_masters";

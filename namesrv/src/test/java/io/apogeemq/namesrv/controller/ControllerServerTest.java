@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.FakeBroker.Response;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.remoting.code.RequestCode;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class ControllerServerTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 

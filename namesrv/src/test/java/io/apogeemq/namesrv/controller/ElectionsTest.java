@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.FakeConnection;
 import io.apogeemq.namesrv.controller.model.Answer;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Test;
  * Master 1 has started again, and its registration is not committed yet. Nothing is known of its
  * store, which may be an old copy or have lost its end.
  */
+@Live
 class ElectionsTest {
     private static final String SNAPSHOT =
 """

@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.route;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.namesrv.FakeConnection;
 import io.apogeemq.namesrv.kv.KvConfigs;
@@ -18,6 +19,7 @@ import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class RegisterProcessorTest {
 
     /** Records whether it was answered. */

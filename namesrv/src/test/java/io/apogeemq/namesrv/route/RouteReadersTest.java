@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.route;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.QueueData;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Concurrent reads while the table changes. */
+@Slow
 class RouteReadersTest {
     private static final int CHANGES = 3_000;
     private static final int READERS = 2;

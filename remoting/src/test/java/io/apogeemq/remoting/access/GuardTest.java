@@ -20,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.AddressSet;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Decision;
@@ -53,6 +54,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+@Live
 class GuardTest {
     private static final String ON = "authorizationEnabled=true";
     private static final String INNER =

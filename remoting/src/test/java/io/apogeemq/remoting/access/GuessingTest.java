@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /** The guesser and the real user share one address. The server's clock stands still, but its pauses are real. */
 @SuppressWarnings("FutureReturnValueIgnored") // a guesser does not wait for answers
+@Live
 class GuessingTest {
     private static final Credentials SERVER = new Credentials("inner", "of-servers");
     private static final Credentials ALICE = new Credentials("alice", "of-alice");

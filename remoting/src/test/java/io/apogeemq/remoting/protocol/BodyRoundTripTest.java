@@ -3,6 +3,7 @@ package io.apogeemq.remoting.protocol;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.MessageQueue;
@@ -34,6 +35,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
+@Slow
 class BodyRoundTripTest {
 
     private static final int VERSION = 493;

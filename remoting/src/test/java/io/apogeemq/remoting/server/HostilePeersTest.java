@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.budget.MemoryBudget;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Misbehaving peers: the server stays up, and well-behaved clients notice nothing. */
+@Live
 class HostilePeersTest {
     private static final int ECHO = 1000;
     private static final int BIG = 1001;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.transport.Channels;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The beginning of a connection, with peers that behave and peers that do not. */
+@Live
 class HandshakeTest {
     private static final Duration NEVER = Duration.ofHours(1);
     private static final byte GREETING = 42;

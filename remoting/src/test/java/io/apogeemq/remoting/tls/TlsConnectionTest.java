@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.server.ProcessorTable;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Our client against our server: modes, verification, client certificates and renewal. */
+@Live
 class TlsConnectionTest {
     private static final String HOST = "127.0.0.1";
     private static final String MODE = "tls.server.mode";

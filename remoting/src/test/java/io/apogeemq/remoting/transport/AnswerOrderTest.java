@@ -3,6 +3,7 @@ package io.apogeemq.remoting.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.command.FrameEncoder;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.transport.EventLoops.Transport;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An answer may acknowledge a record, so it must not be sent before the record is written. */
+@Live
 class AnswerOrderTest {
     private static final int PULL = 1;
     private static final int SEND = 2;

@@ -3,6 +3,7 @@ package io.apogeemq.remoting.transport;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -11,6 +12,7 @@ import java.net.SocketAddress;
 import org.junit.jupiter.api.Test;
 
 /** Connects to no socket. */
+@Live
 class OwnPortsTest {
     private static final int PORT = 10911;
 

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.command.FrameEncoder;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.tls.JdkPeer;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Answers over TLS: their order, a peer that does not read, and a log that can't be written. */
+@Live
 class PacedWritesTest {
     private static final Duration PATIENCE = Duration.ofMillis(JdkPeer.PATIENCE_MILLIS);
     private static final int PULL = 1;

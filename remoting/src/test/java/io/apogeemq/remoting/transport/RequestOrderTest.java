@@ -2,6 +2,7 @@ package io.apogeemq.remoting.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Requests arrive in the order in which they were made, by whichever threads. */
+@Live
 class RequestOrderTest {
     @Test
     void aRequestOfTheIoThreadDoesNotOvertakeAnEarlierOne() throws Exception {

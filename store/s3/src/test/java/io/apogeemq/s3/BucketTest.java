@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.store.archive.ArchiveLocation;
 import io.apogeemq.store.archive.ObjectStore;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The answers that S3's documentation describes, and that a real server rarely gives, from a scripted one. */
+@Live
 class BucketTest {
 
     private static final String SECRET = "secret-of-the-test";

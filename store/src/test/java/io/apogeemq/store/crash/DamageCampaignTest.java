@@ -1,5 +1,6 @@
 package io.apogeemq.store.crash;
 
+import io.apogeemq.common.Slow;
 import io.apogeemq.store.crash.DamageCampaign.Shape;
 import java.io.IOException;
 import java.util.SplittableRandom;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  * Damages stores: a fixed number in a build, {@code -Dcrash.damages} damages in the nightly run; {@code
  * -Ddamage.seed} plays those of one store again.
  */
+@Slow
 class DamageCampaignTest {
 
     private static final int DAMAGES_OF_ONE_STORE = 40;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.store.append.RefusalReason;
 import io.apogeemq.store.append.WriteGate;
 import io.apogeemq.store.file.ForwardingFiles;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Small files on a disk that is full but for their reserve. */
+@Live
 class ReservedFilesTest {
 
     private static final byte[] CONTENT = {1, 2, 3};

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.store.file.ForwardingFiles;
 import io.apogeemq.store.file.StoreFile;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a million pending timers cost. */
+@Live
 class TimerStoreCostTest {
     private static final int TIMERS = 1_000_000;
     private static final int RECORD_BYTES = 300;

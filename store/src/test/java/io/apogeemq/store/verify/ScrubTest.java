@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.SampleStore;
 import io.apogeemq.store.StoreConfig;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Verifications of a store that is open. */
+@Live
 class ScrubTest {
 
     private static final long UNBOUNDED = 1L << 40;

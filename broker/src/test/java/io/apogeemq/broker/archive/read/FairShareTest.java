@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.FailingTasks;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** No reader of the archive takes all threads or the whole cache. */
+@Live
 class FairShareTest {
     private final AtomicLong nanos = new AtomicLong();
     private final Clock clock =

@@ -8,6 +8,7 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.MessageCopier;
 import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.QueueLayout;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store in which a release without copy jobs has left one redrive complete and another under way. */
+@Live
 class InheritedRedriveTest {
     private static final String DEAD_LETTERS = "%DLQ%G";
     private static final int LETTERS = 10;

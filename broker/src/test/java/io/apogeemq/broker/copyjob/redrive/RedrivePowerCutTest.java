@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.copyjob.run.EngineFixture;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.retry.deadletter.LetterTable;
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Rights;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A redrive during power cuts, on a simulated disk. In the end every dead letter has one copy in the
  * target topic.
  */
+@Slow
 class RedrivePowerCutTest {
     private static final int SEEDS = 10;
     private static final int POWER_CUTS = 4;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two jobs over the same queues during power cuts, on a simulated disk. In the end each has copied every message once. */
+@Slow
 class CopyPowerCutTest {
     private static final int SEEDS = Integer.getInteger("copy.seeds", 5);
     private static final int POWER_CUTS = 6;

@@ -3,6 +3,7 @@ package io.apogeemq.broker.filter.sql;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.TestSeed;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Random expressions on random messages; {@code -Dsql.seed} repeats a run. */
+@Slow
 class GeneratedExpressionsTest {
     private static final int EXPRESSIONS = Boolean.getBoolean("nightly") ? 200_000 : 5_000;
     private static final int MESSAGES = 20;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The states of the dead letters of the group "G", on a running broker. The letter at offset n has the key "kn". */
+@Live
 class DeadLetterStatesTest {
     private static final String TOPIC = "%DLQ%G";
     private static final ConsumerGroupHeader GROUP = new ConsumerGroupHeader("G");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.RecordLayout;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The limit of the keys, and first copies in states that a running broker passes quickly. */
+@Live
 class DeduplicatorTest {
     private static final int MAX_KEYS = 64;
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.concurrent.ManualClock;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The table of fingerprints, against a list of the newest entries. */
+@Live
 class RecentKeysTest {
     private static final int CAPACITY = 16;
     private static final long MINUTE = 60_000;

@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.flow.FlowCalls;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.topic.Deduplication;
 import io.apogeemq.common.topic.QueuePermission;
@@ -50,6 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which sends a broker takes for repeats, and what it answers. */
+@Live
 class RepeatedSendsTest {
     private static final String BY_ID = "ById";
     private static final String BY_KEY = "ByKey";

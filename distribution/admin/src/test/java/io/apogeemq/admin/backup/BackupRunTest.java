@@ -12,6 +12,7 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.io.Crc;
 import io.apogeemq.common.message.Message;
@@ -59,6 +60,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of a real broker while things go wrong. */
+@Live
 class BackupRunTest {
 
     private static final int FILE_BYTES = 256 << 10;

@@ -14,6 +14,7 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.node.ClusterPlan;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores the backups of real brokers into the folder of the first of four nodes. */
+@Live
 class NodeRestoreTest {
     private static final List<String> OWN_SETS = List.of("broker-a", "broker-c", "broker-d");
     private static final List<String> SIZES =

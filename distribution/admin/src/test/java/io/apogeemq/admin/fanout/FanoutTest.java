@@ -3,6 +3,7 @@ package io.apogeemq.admin.fanout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Deadline;
 import java.util.Collections;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+@Live
 class FanoutTest {
     private final Fanout fanout = new Fanout();
 

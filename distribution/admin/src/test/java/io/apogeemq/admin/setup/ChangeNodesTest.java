@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.admin.Context;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.NodeKeys;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs addNode, removeNode and replaceNode against four scripted nodes with two real brokers. */
+@Live
 class ChangeNodesTest {
 
     private static final String ONE = "127.0.12.1";

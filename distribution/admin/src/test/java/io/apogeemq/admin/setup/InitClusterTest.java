@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.admin.Context;
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.node.ClusterPlan;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Slow
 class InitClusterTest {
     private static final List<String> NODES = List.of("1-mq.example", "192.0.2.7", "2001:db8::7");
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.admin.Context;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.NamesrvConfig;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the command against NameServers that have the files of nodes. */
+@Live
 class RenewCertificatesTest {
     private static final List<String> NODES = List.of("127.0.0.1", "localhost");
 

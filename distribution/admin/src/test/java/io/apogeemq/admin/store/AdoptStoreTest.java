@@ -9,6 +9,7 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.admin.TopicReader;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.server.StandaloneServer;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Late     created after our export, 1 message
  * </pre>
  */
+@Live
 class AdoptStoreTest {
     private static final String WHOLE = "--discard transactions --tables ";
 

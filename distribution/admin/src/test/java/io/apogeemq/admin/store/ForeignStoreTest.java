@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * transaction, a pop and an offset. The archive leaves out timer wheels, RocksDB's options and
  * DLedger's index.
  */
+@Live
 class ForeignStoreTest {
     private static final List<String> SIZES =
             List.of(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Slow;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.common.message.Message;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of mqstore on stores that are sound, damaged, or open. */
+@Slow
 class MqStoreTest {
     private static final int MESSAGES = 600;
     private static final HostAddress HOST = HostAddress.of(new byte[] {10, 0, 0, 1}, 10911);

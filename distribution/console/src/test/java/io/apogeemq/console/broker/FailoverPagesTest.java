@@ -3,6 +3,7 @@ package io.apogeemq.console.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.console.Http;
 import io.apogeemq.console.Traffic;
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class FailoverPagesTest {
     @Test
     void aDeadMasterIsAFormerMasterOnceAnotherHasTakenOver(@TempDir Path home) {

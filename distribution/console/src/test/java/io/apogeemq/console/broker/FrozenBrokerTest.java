@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.Live;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.console.roster.Answers;
 import io.apogeemq.console.roster.Roster;
@@ -18,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class FrozenBrokerTest {
     @Test
     void pagesDoNotWaitForABrokerThatHasLetARequestTimeOut(@TempDir Path home) throws IOException {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.producer.SendReceipt;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.console.Http;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Dead letters over HTTP, on two brokers. Each test has a topic and a group of one name. */
+@Live
 class DeadLetterPagesTest {
     private static ConsoleCluster cluster;
     private static Traffic traffic;

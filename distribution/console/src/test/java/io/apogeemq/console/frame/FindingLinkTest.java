@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.console.Http;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class FindingLinkTest {
     private static final Pattern LINKS = Pattern.compile("(?s)<p class=\"links\">(.*?)</p>");
     private static final Pattern HREF = Pattern.compile("href=\"([^\"]+)\"");

@@ -11,6 +11,7 @@ import io.apogeemq.client.consumer.FilterExpression;
 import io.apogeemq.client.consumer.LeasedMessage;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups over HTTP, on two brokers. */
+@Live
 class GroupPagesTest {
     private static ConsoleCluster cluster;
     private static Traffic traffic;

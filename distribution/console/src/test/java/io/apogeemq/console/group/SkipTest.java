@@ -7,6 +7,7 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.LeasedMessage;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.console.ConsoleCluster;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Skipping the message that blocks a queue, with running consumers of each kind. */
+@Live
 class SkipTest {
     private static final int BAD = 2;
 

@@ -7,6 +7,8 @@ import io.apogeemq.admin.explain.ConsumerExplainer;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.console.ConsoleCluster;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The overview and the list of groups agree with explainConsumer. */
+@Live
 class TroubledGroupsTest {
     private static final Duration POLL = Duration.ofMillis(200);
 
@@ -77,6 +80,7 @@ class TroubledGroupsTest {
 
     @Test
     @EnabledIfSystemProperty(named = "nightly", matches = "true")
+    @GateOnly
     void aListenerThatHangsAndAStoppedGroupAreInTheOverview() {
         traffic.consumeAll("stopped", "orders");
         traffic.send("orders", "late");

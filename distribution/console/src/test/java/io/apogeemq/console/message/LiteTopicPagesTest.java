@@ -4,6 +4,7 @@ import static io.apogeemq.console.Traffic.column;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.console.Http;
@@ -14,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class LiteTopicPagesTest {
     private static final String API = "/api/v1/topics/chats/lite";
 

@@ -12,6 +12,7 @@ import io.apogeemq.client.consumer.FilterExpression;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Search, tail, sending and the page of one message, over HTTP and on two brokers. */
+@Live
 class MessagePagesTest {
     private static final int ORDERS = 300;
     private static final String SEARCH = "/api/v1/topics/orders/messages";

@@ -2,6 +2,7 @@ package io.apogeemq.console.overview;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.console.Console;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.console.ConsoleConfig;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Live
 class NodeRowsTest {
     @Test
     void theOverviewSaysWhatANodeLeadsAndALaterConsoleThatItsBrokerIsDown(@TempDir Path home) {

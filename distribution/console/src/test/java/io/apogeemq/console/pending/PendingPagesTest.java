@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.console.Http;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Timers, transactions and copy jobs over HTTP. */
+@Live
 class PendingPagesTest {
     private static ConsoleCluster cluster;
     private static Traffic traffic;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Apache's clients and mqadmin, unchanged, at our servers with access control. */
 @ParameterizedClass
 @MethodSource("setups")
+@GateOnly
 class ApacheAccessIT {
     private static final Path FOLDER = Install.folderFor(ApacheAccessIT.class);
     private static final Credentials WRONG = new Credentials(APP.accessKey(), "not-the-secret");

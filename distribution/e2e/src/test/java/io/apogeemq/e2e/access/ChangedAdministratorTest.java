@@ -13,6 +13,8 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One change of a super user reaches every server, and no restart undoes it. */
+@Live
+@GateOnly
 class ChangedAdministratorTest {
     private static final Credentials CHANGED =
             new Credentials(ADMIN.accessKey(), "n3w:p#ss=\\wörd");

@@ -14,6 +14,8 @@ import io.apogeemq.broker.failover.NodeSeat;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -32,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica set that is added to a cluster begins with the users and settings of another, and does that once. */
+@Live
+@GateOnly
 class NewReplicaSetTest {
     private static final Credentials CHANGED =
             new Credentials(ADMIN.accessKey(), "second-password");

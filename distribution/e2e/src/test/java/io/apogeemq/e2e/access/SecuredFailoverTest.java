@@ -12,6 +12,7 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Access control, enforced mutual TLS, three controllers and two brokers, of which one each stops. */
+@Live
 class SecuredFailoverTest {
     private static final List<String> CONTROLLERS = List.of("n0", "n1", "n2");
     private static final Credentials REVOKED = new Credentials("revoked", "secret-of-the-revoked");

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.QueuePermission;
@@ -41,6 +43,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The port on which a starting member lends its log, with access control and enforced TLS. */
+@Live
+@GateOnly
 class SecuredStartTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

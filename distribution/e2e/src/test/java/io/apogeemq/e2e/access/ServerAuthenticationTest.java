@@ -13,6 +13,7 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers that know the same secret work together, and no others. */
+@Live
 class ServerAuthenticationTest {
     private static final Credentials NEXT = new Credentials(INNER.accessKey(), "the-next-secret");
     private static final Settings MASTER = PATIENT.with("brokerRole", "SYNC_MASTER");

@@ -15,6 +15,8 @@ import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.CapturedLog;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -37,6 +39,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Our clients and tools at our servers, all with access control. */
+@Live
+@GateOnly
 class SignedClientTest extends SignedClientScenarios {
     private static SecuredCluster cluster;
 

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendReceipt;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.e2e.Deadline;
@@ -18,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console and mqadmin, with a group that stands in the archive. Both signs of the names are escaped in a URL. */
+@Live
+@GateOnly
 class ArchivedToolsTest {
     private static final String TOPIC = "shop|eu%Orders";
     private static final String GROUP = "shop|eu%Reports";

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
@@ -19,6 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Apache's consumer keeps running while a broker loses its store and adopts its archive. */
+@GateOnly
 class LostStoreIT {
     private static final Path FOLDER = Install.folderFor(LostStoreIT.class);
     private static final String SCENARIO = "running";

@@ -15,7 +15,6 @@ import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.OurServers;
-import io.apogeemq.e2e.Quick;
 import io.apogeemq.e2e.Received;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>The process dies, the machine does not: what was written reaches the disk. The power cut is the
  * matter of the store's own crash tests.
  */
-@Quick
 class KillNineIT {
     private static final int KILLS = Nightly.IS_ON ? 10 : 2;
     private static final int SENDERS = 4;

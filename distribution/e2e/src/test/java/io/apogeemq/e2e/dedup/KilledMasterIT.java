@@ -19,7 +19,6 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.Peer;
-import io.apogeemq.e2e.Quick;
 import io.apogeemq.e2e.QuickJvm;
 import io.apogeemq.e2e.dedup.OurSender.Acknowledged;
 import java.nio.file.Path;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.Test;
  * often. The same traffic goes to a topic without the attribute, which must show duplicates. A kill is likely
  * to lose answers, but not certain to, so the senders also repeat on purpose.
  */
-@Quick
 class KilledMasterIT {
     private static final Path FOLDER = Install.folderFor(KilledMasterIT.class);
     private static final int KILLS = Integer.getInteger("dedup.kills", 1);

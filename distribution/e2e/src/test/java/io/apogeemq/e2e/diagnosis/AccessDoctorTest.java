@@ -17,6 +17,8 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -45,6 +47,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters whose access control or TLS is not what it should be. */
+@Live
+@GateOnly
 class AccessDoctorTest {
     /** Not loopback, and yet it leads nowhere but to this machine. */
     private static final String[] ON_NETWORK = {"bindAddress=0.0.0.0", "brokerIP1=0.0.0.0"};

@@ -9,6 +9,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Verdict;
 import io.apogeemq.client.admin.Inspections;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Peer;
 import io.apogeemq.e2e.PeerProcess;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The findings that depend on what members do and say, with Apache's consumers of both releases. */
+@GateOnly
 class ApacheMembersIT {
     private static final String SCENARIO = "members";
 

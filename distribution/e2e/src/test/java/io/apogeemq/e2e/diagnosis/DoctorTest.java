@@ -17,6 +17,7 @@ import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.Retention;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters that are healthy, and then broken. */
+@Live
 class DoctorTest {
     @TempDir Path directory;
     private BrokerGroup servers;

@@ -25,6 +25,8 @@ import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.rebalance.AllocationStrategy;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.MessageModel;
@@ -59,6 +61,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Groups that are broken in one way each, and healthy ones, on one broker. */
+@Live
+@GateOnly
 class ExplainConsumerTest {
     @TempDir static Path directory;
     private static BrokerGroup servers;

@@ -17,6 +17,8 @@ import io.apogeemq.admin.finding.Verdict;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.SimpleConsumer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -49,6 +51,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the doctor finds by what happens, without knowing a cause. */
+@Live
+@GateOnly
 class OutcomesTest {
     @TempDir Path directory;
     private BrokerGroup servers;

@@ -4,12 +4,16 @@ import static io.apogeemq.admin.finding.Kind.FILTER_MATCHES_NOTHING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.e2e.replication.BrokerGroup;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker that has restarted no longer knows what groups got before. */
+@Live
+@GateOnly
 class RareFilterTest {
 
     @Test

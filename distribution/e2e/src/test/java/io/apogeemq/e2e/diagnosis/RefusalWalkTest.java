@@ -14,6 +14,8 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -59,6 +61,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Walks the reasons for a refusal, and finds each in the doctor. {@code VitalsTest} shows the times that a doctor with patience takes. */
+@Live
+@GateOnly
 class RefusalWalkTest {
     @TempDir Path directory;
     private BrokerGroup servers;

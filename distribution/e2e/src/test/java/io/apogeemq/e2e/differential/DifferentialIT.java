@@ -2,6 +2,7 @@ package io.apogeemq.e2e.differential;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OurServers;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * Every difference between Apache's broker and ours that a play can see is a documented one.
  * {@code -Ddifferential.seeds} says how many seeds are played, from {@code -Ddifferential.firstSeed} on.
  */
+@GateOnly
 class DifferentialIT {
     private static final int SEEDS = Integer.getInteger("differential.seeds", 3);
     private static final long FIRST_SEED = Long.getLong("differential.firstSeed", 1);

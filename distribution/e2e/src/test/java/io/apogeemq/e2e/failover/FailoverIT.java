@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.ApacheTools;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * many to go on. Such a fault is undone and played again. No message may be lost even so.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@GateOnly
 class FailoverIT {
     private static final Path FOLDER = Install.folderFor(FailoverIT.class);
     private static final int ROUNDS = Integer.getInteger("failover.rounds", 1);

@@ -3,6 +3,7 @@ package io.apogeemq.e2e.failover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The manual's commands for a move to nodes keep the messages, offsets and users that Apache's client has had. */
+@GateOnly
 class MovingToNodesIT {
     private static final Path FOLDER = Install.folderFor(MovingToNodesIT.class);
     private static final String OLD_NAME_SERVER = "127.0.0.1:9876";

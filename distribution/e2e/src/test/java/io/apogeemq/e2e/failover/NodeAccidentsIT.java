@@ -3,6 +3,7 @@ package io.apogeemq.e2e.failover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@GateOnly
 class NodeAccidentsIT {
     private static final String ONE = "127.0.0.1";
     private static final String TWO = "127.0.0.2";

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What has changed on three nodes since {@code initCluster} is not undone by the folders of that time. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // it starts many JVMs, beside other tests
+@GateOnly
 class NodeSecretsIT {
     private static final String ONE = "127.0.0.1";
     private static final String TWO = "127.0.0.2";

@@ -4,6 +4,7 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.node.NodeFiles;
@@ -18,6 +19,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes whose TLS is not as {@code initCluster} has left it. */
+@GateOnly
 class NodesTlsIT {
     private static final int WARNING = 4; // exit code of doctor
 

@@ -2,7 +2,10 @@ package io.apogeemq.e2e.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.ResultRecorder;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
@@ -21,7 +24,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -40,6 +46,7 @@ class NodesUnderTrafficIT {
     /** Beyond this pause the clients' own timeouts end. */
     private static final long STARVED_MILLIS = 2500;
 
+    private static final int ENOUGH_CORES = 4;
     private static final Path FOLDER = Install.folderFor(NodesUnderTrafficIT.class);
     private static final String ALL_FAULTS =
             "kill-1,start-1,kill-2,start-2,kill-3,start-3,freeze-1,replace-2";
@@ -79,26 +86,10 @@ class NodesUnderTrafficIT {
         }
     }
 
-    /** The rolling restart of the manual. By day, a machine that was too busy for it gets a second try. */
+    /** The rolling restart of the manual. */
     @Test
-    void nodesRestartUnnoticed() throws Exception {
-        List<Traffic.Row> rows = restartNodes();
-        if (!Nightly.IS_ON && isStarved(rows)) {
-            stopAll();
-            folder = folder.resolve("again");
-            network = new Network(folder.resolve("network"));
-            rows = restartNodes();
-        }
-        assertUnnoticed(rows);
-    }
-
-    private static boolean isStarved(List<Traffic.Row> rows) {
-        List<Tally.Cell> cells = rows.stream().flatMap(it -> it.cells().values().stream()).toList();
-        return cells.stream().anyMatch(it -> !it.isClean())
-                && cells.stream().anyMatch(it -> it.pauseMillis > STARVED_MILLIS);
-    }
-
-    private List<Traffic.Row> restartNodes() throws IOException {
+    @GateOnly
+    void nodesRestartUnnoticed() throws IOException {
         startNodes(Application.values());
         for (int move = 1; move <= MOVES; move++) {
             String node = nodes.names().get((move - 1) % 3);
@@ -107,7 +98,7 @@ class NodesUnderTrafficIT {
             nodes.stop(node);
             bringBack(node, "" + move);
         }
-        return finish();
+        assertUnnoticed(finish());
     }
 
     /** As the chart's rollout, which waits only for {@code /readyz}. Each time it is the master's turn. */
@@ -258,7 +249,29 @@ class NodesUnderTrafficIT {
         return traffic.finish(group -> true);
     }
 
+    /** Whether all that was noticed came with a pause that ends the clients' own timeouts. */
+    private static boolean isStarved(List<Traffic.Row> rows) {
+        Set<String> noticed = stepsWith(rows, it -> !it.isClean());
+        return !noticed.isEmpty()
+                && stepsWith(rows, it -> it.pauseMillis > STARVED_MILLIS).containsAll(noticed);
+    }
+
+    private static Set<String> stepsWith(List<Traffic.Row> rows, Predicate<Tally.Cell> sign) {
+        return rows.stream()
+                .flatMap(row -> row.cells().entrySet().stream())
+                .filter(step -> sign.test(step.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    /** A lost message has failed the test before this, on any machine. */
     private static void assertUnnoticed(List<Traffic.Row> rows) {
+        assumeFalse(
+                Runtime.getRuntime().availableProcessors() < ENOUGH_CORES && isStarved(rows),
+                ResultRecorder.NOT_SHOWN
+                        + "the clients timed out, and this case needs "
+                        + ENOUGH_CORES
+                        + " cores");
         Traffic.assertNone("noticed", rows, row -> true, it -> !it.isClean());
         if (Boolean.getBoolean("nodes.benchmark")) {
             Traffic.assertNone("pauses above 2 s", rows, row -> true, it -> it.pauseMillis > 2000);

@@ -2,6 +2,7 @@ package io.apogeemq.e2e.failover;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
         named = "upgrade.from",
         matches = ".+",
         disabledReason = "needs -Dupgrade.from=ARCHIVE of an earlier release")
+@GateOnly
 class NodesUpgradeIT {
     private final Path folder = Install.folderFor(NodesUpgradeIT.class);
 

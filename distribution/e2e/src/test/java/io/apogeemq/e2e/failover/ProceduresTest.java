@@ -2,6 +2,7 @@ package io.apogeemq.e2e.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Quick;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** By day, checks that the manual still has the blocks that {@link ProceduresIT} runs at night. */
+@Quick
 class ProceduresTest {
     @Test
     void eachOfTheTenProceduresHasOneBlock() throws IOException {

@@ -10,6 +10,7 @@ import io.apogeemq.client.consumer.FilterExpression;
 import io.apogeemq.client.consumer.LeasedMessage;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.ConsumeFrom;
@@ -49,6 +50,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes find everything in the data that a release wrote; see {@code src/test/stores}. */
+@GateOnly
 class ReleasedNodesIT {
     private static final Path FOLDER = Install.folderFor(ReleasedNodesIT.class);
     private static final List<String> NODES = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");

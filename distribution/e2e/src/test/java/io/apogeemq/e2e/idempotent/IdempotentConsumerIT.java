@@ -11,6 +11,7 @@ import io.apogeemq.client.idempotent.IdempotentListener;
 import io.apogeemq.client.idempotent.JdbcIdStore;
 import io.apogeemq.client.idempotent.PostgresServer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.Message;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.slf4j.Logger;
 
 /** Payments are booked once, however often they are delivered. {@code -Dpayments.seed} repeats kills. */
+@GateOnly
 class IdempotentConsumerIT {
     private static final int PAYMENTS = 10_000;
     private static final int RESENT_EVERY = 20;

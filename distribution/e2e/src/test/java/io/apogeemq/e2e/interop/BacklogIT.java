@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.ApacheTools;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
@@ -17,6 +18,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** The commands for backlog, from Apache's mqadmin to our broker and from ours to Apache's. */
+@GateOnly
 class BacklogIT {
     @Test
     void apachesToolSkipsAndClonesOnOurBroker() {

@@ -2,6 +2,7 @@ package io.apogeemq.e2e.interop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OurServers;
 import io.apogeemq.e2e.Servers;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
 /** The examples of our client library, at our broker. */
+@GateOnly
 class ExampleIT extends ExampleScenarios {
     private static OurServers servers;
 

@@ -10,6 +10,7 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.producer.SendReceipt;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.console.ConsoleCluster;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Apache's mqadmin shows offset ids and tracks with the library that its dashboard uses. */
+@GateOnly
 class MessageTracksIT {
 
     private static ConsoleCluster cluster;

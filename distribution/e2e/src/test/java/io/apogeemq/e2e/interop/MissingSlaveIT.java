@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.interop;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OurServers;
 import io.apogeemq.e2e.Peer;
@@ -10,6 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Apache's client retries and replies as usual while a synchronous master has no slave. */
+@GateOnly
 class MissingSlaveIT {
     private static final Path FOLDER = Install.folderFor(MissingSlaveIT.class);
 

@@ -3,6 +3,7 @@ package io.apogeemq.e2e.interop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications with our client library work with our NameServer and broker. */
+@GateOnly
 class OurClientIT extends OurClientScenarios {
     private static OurServers servers;
 

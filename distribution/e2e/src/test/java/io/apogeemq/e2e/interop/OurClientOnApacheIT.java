@@ -2,6 +2,7 @@ package io.apogeemq.e2e.interop;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.ApacheServers;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Applications with our client library work with Apache's NameServer and broker. */
+@GateOnly
 class OurClientOnApacheIT extends OurClientScenarios {
     private static final int FIRST_JAVA_ON_WHICH_THE_PEER_CANNOT_RESTART = 25;
 

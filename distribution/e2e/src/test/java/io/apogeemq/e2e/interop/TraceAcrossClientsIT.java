@@ -8,6 +8,7 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.telemetry.OpenTelemetrySpans;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.e2e.Deadline;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One trace runs from our producer to Apache's client, which OpenTelemetry's agent traces, and back to our consumer. */
+@GateOnly
 class TraceAcrossClientsIT {
     @RegisterExtension static final OpenTelemetryExtension SDK = OpenTelemetryExtension.create();
 

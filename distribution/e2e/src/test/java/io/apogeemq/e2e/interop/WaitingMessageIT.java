@@ -7,6 +7,7 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.e2e.Deadline;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Messages that wait at our broker, with our client library. */
+@GateOnly
 class WaitingMessageIT extends WaitingMessageScenarios {
     private static OurServers servers;
 

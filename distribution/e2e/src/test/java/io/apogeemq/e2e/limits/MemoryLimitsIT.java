@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Users drive a broker with a heap of 256 MiB to their limits, and no request of another user fails
  * meanwhile. {@code -Dlimits.seed} repeats a run.
  */
+@GateOnly
 class MemoryLimitsIT {
     private static final int CONNECTIONS = 20;
     private static final String NAMES =

@@ -3,6 +3,7 @@ package io.apogeemq.e2e.monitoring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The files for Prometheus in the archive. */
+@GateOnly
 class AlertRulesIT {
     private static final Path FOLDER = Install.folderFor(AlertRulesIT.class);
     private static final String RULES = "alerts.yml";

@@ -25,6 +25,8 @@ import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;
 import io.apogeemq.client.producer.SendReceipt;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
@@ -55,6 +57,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** State, pauses, subscriptions, queues and retries of running consumers, in every way to consume. */
+@Live
+@GateOnly
 class ConsumerControlTest {
     private static final Duration BRIEFLY = Duration.ofMillis(100);
 

@@ -13,6 +13,8 @@ import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import java.nio.file.Path;
@@ -27,6 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Applications write "no limit" as the longest duration that they can think of. */
 @Timeout(120)
+@Live
+@GateOnly
 class EndlessDurationsTest {
     private static PopCluster cluster;
 

@@ -17,6 +17,8 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.InvalidMessageException;
 import io.apogeemq.client.examples.LiteExample;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
@@ -44,6 +46,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Our producer, consumers and mqadmin with lite topics, on two masters. */
+@Live
+@GateOnly
 class LiteConsumerTest {
     private static final Duration BRIEFLY = Duration.ofMillis(100);
     private static PopCluster cluster;

@@ -11,6 +11,8 @@ import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.idempotent.IdempotentListener;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.MessageModel;
@@ -48,6 +50,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
+@Live
+@GateOnly
 class PoppingPushConsumerTest {
     private static final Duration LONG = Duration.ofHours(1);
     private static PopCluster cluster;

@@ -12,6 +12,7 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.examples.PopExample;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
+@Live
 class SimpleConsumerTest {
     private static final Duration BRIEFLY = Duration.ofMillis(100);
     private static PopCluster cluster;

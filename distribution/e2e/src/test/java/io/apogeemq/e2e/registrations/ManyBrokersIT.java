@@ -2,6 +2,7 @@ package io.apogeemq.e2e.registrations;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.ServerProcess;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * A thousand brokers fit a NameServer as it is shipped. Only the nightly build starts them all; the
  * others start a quarter, with a quarter of the heap.
  */
+@GateOnly
 class ManyBrokersIT {
     private static final boolean IS_FULL_SIZE = Nightly.IS_ON;
 

@@ -11,6 +11,7 @@ import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An {@link AgedStore} works like a new one while its numbers outgrow 31 and 32 bits. */
+@Live
 class AgedStoreTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int QUEUE_ENTRY_BYTES = 20;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.ApacheBroker;
 import io.apogeemq.e2e.Deadline;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A broker name moves from Apache's broker to ours with {@code mqadmin migrate}, and at night back again,
  * while clients send and consume. Each broker goes on where the other has ended.
  */
+@GateOnly
 class ApacheReplicationIT {
     private static final int FIRST_JAVA_ON_WHICH_THE_PEER_CANNOT_RESTART = 25;
     private static final int MESSAGES = 2000; // more than one file of the log

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
@@ -24,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What slaves answer below the start of their log. */
+@Live
+@GateOnly
 class ArchiveAtSlavesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String EXPIRING = "fileReservedTime=0";

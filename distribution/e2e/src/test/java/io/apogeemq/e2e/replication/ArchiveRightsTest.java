@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A master with a bucket that it may only read. */
+@Live
+@GateOnly
 class ArchiveRightsTest {
 
     @Test

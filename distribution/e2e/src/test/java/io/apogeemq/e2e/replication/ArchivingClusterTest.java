@@ -11,6 +11,7 @@ import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The archive through a failover, a restore and the loss of a store, with the commands of docs/reference/servers.md. */
+@Live
 class ArchivingClusterTest {
 
     @TempDir Path directory;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** {@code mqadmin brokerDrain}. */
+@Live
 class BrokerDrainTest extends TwoBrokerFixture {
     private static final String DRAIN = "brokerDrain -b a";
     private static final String ACCEPTED = "accepted";

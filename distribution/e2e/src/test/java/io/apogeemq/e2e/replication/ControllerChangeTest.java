@@ -7,6 +7,8 @@ import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.NotFoundException;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import java.io.IOException;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A replica set changes to controllers that have never seen it. Member 2 was the last master, and
  * member 1 lacks its last messages. {@code ControllerTakeoverIT} has Apache's servers in their place.
  */
+@Live
+@GateOnly
 class ControllerChangeTest {
     private final Map<String, Integer> ports = new HashMap<>();
 

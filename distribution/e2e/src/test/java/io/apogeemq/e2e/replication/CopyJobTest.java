@@ -15,6 +15,7 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.QueuePermission;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Copy jobs between the elected group "group" and the single broker "other". */
+@Live
 class CopyJobTest {
     private static final String JOB = "job";
     private static final int QUEUES = 2;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.client.admin.TopicReader;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The states of dead letters through failovers, drains and moves. */
+@Live
 class DeadLetterStatesInClusterTest {
     private static final String RETRIES = "%RETRY%Failing";
 

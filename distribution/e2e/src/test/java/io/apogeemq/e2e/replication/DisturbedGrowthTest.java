@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
@@ -23,6 +25,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Plans of growth while others change their topics, copy jobs or stores. */
+@Live
+@GateOnly
 class DisturbedGrowthTest extends TwoBrokerFixture {
     private static final String MOVE = "topicMove -t Orders --to b";
     private static final String DRAIN = "brokerDrain -b a";

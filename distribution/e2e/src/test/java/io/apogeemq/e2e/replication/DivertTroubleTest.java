@@ -10,6 +10,7 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code topicDivert} on a disk that fills, through a failover, and with the wrong names. */
+@Live
 class DivertTroubleTest {
     private static final int MESSAGES = 200;
     private static final int SMALL = 100;

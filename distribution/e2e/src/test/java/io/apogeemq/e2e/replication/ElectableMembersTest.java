@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.store.StoreFixture;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who leads when stores are restored or copied, disks fill, and members stop one by one. */
+@Live
 class ElectableMembersTest {
     private static final String[] PATIENT = Patience.with();
     private static final String[] TWO_COPIES = Patience.with("minInSyncReplicas=2");

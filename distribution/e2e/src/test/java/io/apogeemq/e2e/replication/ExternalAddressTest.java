@@ -14,6 +14,8 @@ import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendReceipt;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.e2e.Deadline;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Our clients and mqadmin at the external port, with a broker whose usual address nobody can reach. */
+@Live
+@GateOnly
 class ExternalAddressTest {
     private final int externalPort = TestPorts.next();
     private final String nameServer = "127.0.0.1:" + externalPort;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.FlowControl;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.Quota;
 import io.apogeemq.common.topic.TopicConfig;
 import java.nio.file.Path;
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Quotas and pauses reach the next master: with the copy of the tables, and through the log. */
+@Live
+@GateOnly
 class FlowFailoverTest {
     private static final Quota QUOTA = new Quota(100, 1 << 20);
 

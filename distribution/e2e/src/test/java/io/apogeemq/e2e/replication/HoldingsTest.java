@@ -14,6 +14,7 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.TopicConfig;
@@ -38,6 +39,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The settings and the unfinished work of a topic or group go wherever that goes. */
+@Live
 class HoldingsTest extends TwoBrokerFixture {
     private static final String MOVE = "topicMove -t Orders --to b";
     private static final String DRAIN = "brokerDrain -b a";

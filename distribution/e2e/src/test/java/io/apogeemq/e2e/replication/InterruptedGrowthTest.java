@@ -3,6 +3,7 @@ package io.apogeemq.e2e.replication;
 import static io.apogeemq.e2e.replication.GrowingCluster.sorted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Interrupts each command before every step and after every broker that has recorded one. Between two
  * steps a master fails over or restarts, and clients send and consume.
  */
+@Live
 class InterruptedGrowthTest {
     @TempDir Path directory;
     private GrowingCluster cluster;

@@ -7,6 +7,8 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lag and cloned offsets across a failover, in queues whose offsets pass 2^31. */
+@Live
+@GateOnly
 class LagFailoverTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long BORDER = 1L << 31;

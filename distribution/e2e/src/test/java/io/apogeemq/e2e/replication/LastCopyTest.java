@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.LogDamage;
 import io.apogeemq.store.file.StoreLayout;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** After one copy of the log has lost something, no broker cuts the others to match it. */
+@Live
 class LastCopyTest extends TwoSites {
 
     private static final String PATIENT = "logRepairTimeout=20s";

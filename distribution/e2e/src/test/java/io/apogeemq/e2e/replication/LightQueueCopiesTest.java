@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Light queues on a slave that takes over, and in a restored backup. */
+@Live
 class LightQueueCopiesTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

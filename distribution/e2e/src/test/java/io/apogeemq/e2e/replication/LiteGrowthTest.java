@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandLineRun;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** No command loses a message of a lite group, or claims to have moved the group. Repeat a run with {@code -Dlite.seed}. */
+@Live
+@GateOnly
 class LiteGrowthTest extends TwoBrokerFixture {
     private final long seed = Long.getLong("lite.seed", TestSeed.get());
     private final Map<String, Long> stored = new HashMap<>(); // by broker

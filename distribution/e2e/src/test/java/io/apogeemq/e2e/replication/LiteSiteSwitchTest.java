@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
@@ -12,6 +14,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Lite topics in a planned switch of sites. */
+@Live
+@GateOnly
 class LiteSiteSwitchTest extends TwoSites {
     @Test
     void keepsAnAcknowledgementFromJustBeforeTheHandOver() throws InterruptedException {

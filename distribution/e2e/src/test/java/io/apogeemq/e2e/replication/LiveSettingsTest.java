@@ -10,6 +10,8 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.server.TestPorts;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator changes the settings of running brokers. */
+@Live
+@GateOnly
 class LiveSettingsTest {
     @TempDir Path directory;
     private BrokerGroup group;

@@ -12,6 +12,7 @@ import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.LogDamage;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members whose disks change bytes of the log, as docs/internals/recovery.md describes it. */
+@Live
 class LogRepairTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.e2e.LogDamage;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
@@ -16,6 +18,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Doctor names the confirmed messages that can't be read, until an operator acknowledges that. */
+@Live
+@GateOnly
 class LostMessagesTest extends TwoSites {
     private static final String IMPATIENT = "logRepairTimeout=0";
 

@@ -11,9 +11,9 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.e2e.Deadline;
-import io.apogeemq.e2e.Quick;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a slave has when its master is gone. */
-@Quick
+@Live
 class MasterAndSlaveTest {
     private static final int MESSAGES = 2000;
 

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.server.Health;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -16,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What probes and scrapes see of the members of a group while their peers come and go. */
+@Live
+@GateOnly
 class MemberHealthTest {
     @TempDir Path directory;
 

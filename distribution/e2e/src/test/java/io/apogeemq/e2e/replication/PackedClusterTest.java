@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
@@ -24,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A packed topic under a failover, POP and the growth commands. */
+@Live
+@GateOnly
 class PackedClusterTest {
     @TempDir Path directory;
     private GrowingCluster cluster;

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.client.error.InvalidMessageException;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
@@ -24,6 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** No command changes the rank of a message without saying so. Repeat a run with {@code -Dpriority.seed}. */
+@Live
+@GateOnly
 class PriorityGrowthTest extends TwoBrokerFixture {
     private static final int LEVELS = 4;
 

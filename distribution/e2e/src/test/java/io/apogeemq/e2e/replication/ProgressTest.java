@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.code.RequestCode;
@@ -28,6 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands go by what a group has finished, also where its committed offset does not tell that. */
+@Live
+@GateOnly
 class ProgressTest extends TwoBrokerFixture {
     private static final String MOVE = "topicMove -t Orders --to b --finish";
     private static final String DRAIN = "brokerDrain -b a";

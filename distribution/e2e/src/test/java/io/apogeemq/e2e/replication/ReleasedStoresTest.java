@@ -13,6 +13,7 @@ import io.apogeemq.client.consumer.PullConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Stores that earlier releases wrote open with everything in them; see {@code src/test/stores}. */
+@Live
 class ReleasedStoresTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

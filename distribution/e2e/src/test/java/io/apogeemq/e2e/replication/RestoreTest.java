@@ -13,6 +13,7 @@ import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers that start on restored backups, as docs/reference/servers.md describes it. */
+@Live
 class RestoreTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.access.RequestSignature;
 import io.apogeemq.remoting.client.ClientConfig;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A slave learns of a deleted user through the log, and serves messages from the same log. */
+@Live
 class RevokedAtSlavesTest {
     private static final String[] SETTINGS =
             Patience.with(

@@ -11,6 +11,7 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientException;
+import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator changes the roles of running brokers: by hand, and with {@code mqadmin migrate}. */
+@Live
 class RoleChangeTest {
     @TempDir Path directory;
     private BrokerGroup group;

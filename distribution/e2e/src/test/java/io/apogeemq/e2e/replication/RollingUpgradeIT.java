@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
         named = RollingUpgradeIT.OLD_ARCHIVE,
         matches = ".+",
         disabledReason = "needs -Dupgrade.from=ARCHIVE of an earlier release")
+@GateOnly
 class RollingUpgradeIT {
     static final String OLD_ARCHIVE = "upgrade.from";
     private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";

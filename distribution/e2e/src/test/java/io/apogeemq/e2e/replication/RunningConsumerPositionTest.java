@@ -8,6 +8,8 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.FilterExpression;
 import io.apogeemq.client.consumer.MessageListener;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.Received;
@@ -25,6 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where our own consumers begin and continue, and how far behind they are said to be. */
+@Live
+@GateOnly
 class RunningConsumerPositionTest {
     private static final int BACKLOG = 20;
 

@@ -12,6 +12,7 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.Salvage;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.LogDamage;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code mqadmin salvage} merges two histories, in each layout. */
+@Live
 class SalvageTest extends TwoHistories {
 
     @Test

@@ -11,6 +11,8 @@ import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
@@ -32,6 +34,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What {@code mqadmin salvage} makes of each kind of message and topic. */
+@Live
+@GateOnly
 class SalvagedMessagesTest extends TwoHistories {
 
     @Test

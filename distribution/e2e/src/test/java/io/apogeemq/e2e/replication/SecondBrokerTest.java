@@ -7,6 +7,8 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.e2e.Deadline;
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A topic gets a second broker while its group is stopped. */
+@Live
+@GateOnly
 class SecondBrokerTest {
     private static final int MESSAGES = 30;
     private static final int BODY_BYTES = 90_000;

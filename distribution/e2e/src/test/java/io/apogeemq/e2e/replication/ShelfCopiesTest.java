@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import java.nio.file.Path;
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Each kind of copy of a broker takes over the messages that wait for a retry on its shelf. */
+@Live
+@GateOnly
 class ShelfCopiesTest extends TwoSites {
     private static final int MESSAGES = 100;
     private static final String LIMIT = "maxPopLeasesPerGroup=" + MESSAGES;

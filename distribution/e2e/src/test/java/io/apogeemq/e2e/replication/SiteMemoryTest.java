@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.error.ClientException;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.server.TestPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Each site knows that the other one exists, also while that one is down or has forgotten it. */
+@Live
 class SiteMemoryTest extends TwoSites {
     private static final String SECOND = "brokerName=second";
 

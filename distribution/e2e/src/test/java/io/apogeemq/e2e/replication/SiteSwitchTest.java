@@ -9,6 +9,7 @@ import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.remoting.code.RequestCode;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /** A switch of the sites while work is open, or while something else fails. */
+@Live
 class SiteSwitchTest extends TwoSites {
 
     @Test

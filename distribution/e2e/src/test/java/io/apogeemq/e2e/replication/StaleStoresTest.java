@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.store.StoreFixture;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member returns with a store that is older than those of the others. */
+@Live
 class StaleStoresTest {
     private static final String REFUSAL = ".*(lacks confirmed|has none of our) messages.*";
     private static final String GENERATION = "brokerIdentity-generation";

@@ -9,6 +9,7 @@ import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Nightly;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** One site is active, and the other one copies it. */
+@Live
 class StandbySiteTest extends TwoSites {
     @Test
     void aPlannedSwitchLosesNothingAndCanBeUndone() throws Exception {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.remoting.json.JsonObject;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** {@code mqadmin topicExpand}, and what all commands with recorded steps have in common. */
+@Live
 class TopicExpandTest extends TwoBrokerFixture {
 
     @Test

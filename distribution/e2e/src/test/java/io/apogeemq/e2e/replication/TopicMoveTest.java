@@ -9,6 +9,7 @@ import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.e2e.Deadline;
@@ -28,6 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** {@code mqadmin topicMove}. */
+@Live
 class TopicMoveTest extends TwoBrokerFixture {
     private static final String MOVE = "topicMove -t Orders --to b";
 

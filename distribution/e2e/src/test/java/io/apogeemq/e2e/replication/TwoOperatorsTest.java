@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.Live;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.GrowthStep;
@@ -16,6 +17,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** One command stands still while a second operator runs the same plan. Each step takes effect once. */
+@Live
 class TwoOperatorsTest extends TwoBrokerFixture {
     private static final String MOVE = "topicMove -t Orders --to b --finish";
     private static final String DRAIN = "brokerDrain -b a --to b";

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.code.RequestCode;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users, and their revocation, outlive their master. */
+@Live
 class UsersFailoverTest {
     private static final String[] SETTINGS =
             Patience.with(

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.MessageQueue;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -16,6 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Standbys and backups of a broker whose clock was wrong for a few messages. */
+@Live
+@GateOnly
 class WrongClockTest extends TwoSites {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.CopyJobs;
 import io.apogeemq.client.admin.TopicReader;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.ServerProcess;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Copy jobs between broker processes: through kill -9, and under live traffic. */
+@GateOnly
 class CopyIT {
     private static final int MESSAGES = 20_000;
     private static final int KILLS = Integer.getInteger("copy.kills", 2);

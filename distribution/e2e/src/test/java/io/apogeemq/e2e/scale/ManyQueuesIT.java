@@ -3,6 +3,7 @@ package io.apogeemq.e2e.scale;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OurServers;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The number of queues is {@code manyQueues}, eight in each topic; the nightly build has 100,000.
  */
+@GateOnly
 class ManyQueuesIT {
     private static final int TOPICS = Integer.getInteger("manyQueues", 2_000) / 8;
     private static final Path FOLDER = Install.folderFor(ManyQueuesIT.class);

@@ -2,6 +2,7 @@ package io.apogeemq.e2e.scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.condition.OS;
 
 /** A NameServer and a broker behind load balancers that speak the PROXY protocol. */
 @EnabledOnOs(OS.LINUX) // where all of 127/8 is local
+@GateOnly
 class BalancerIT {
     private static final String LISTED = "127.0.0.2";
     private static final String OTHER = "127.0.0.3";

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** {@code bin/cluster} runs the layouts of {@code conf/} on one machine. */
+@GateOnly
 class ClusterScriptIT {
     private static final Path FOLDER = Install.folderFor(ClusterScriptIT.class);
     private static final String LAYOUT = "2m-2s-sync";

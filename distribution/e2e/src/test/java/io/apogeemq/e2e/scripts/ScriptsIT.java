@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.console.Http;
 import io.apogeemq.e2e.Deadline;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The start scripts keep to what guides, init scripts and health checks expect: lines on standard
  * output, exit codes, environment variables, any place and any POSIX shell.
  */
+@GateOnly
 class ScriptsIT {
     private static final Path FOLDER = Install.folderFor(ScriptsIT.class);
     private static final Duration QUICK_STOP = Duration.ofSeconds(2);

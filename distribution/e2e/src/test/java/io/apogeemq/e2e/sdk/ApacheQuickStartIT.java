@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * The commands of RocketMQ's quick start for Compose, as processes in the working folder and with the
  * variables of our image. Further variables keep them on loopback and on free ports.
  */
+@GateOnly
 class ApacheQuickStartIT {
     private static final Path FOLDER = Install.folderFor(ApacheQuickStartIT.class);
 

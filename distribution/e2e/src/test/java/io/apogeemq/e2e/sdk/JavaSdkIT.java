@@ -3,6 +3,7 @@ package io.apogeemq.e2e.sdk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.ServerProcess;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** RocketMQ's Java SDK works with two masters through one gateway. */
+@GateOnly
 class JavaSdkIT extends JavaSdkScenarios<GatewayCluster> {
     private final Path folder = Install.folderFor(JavaSdkIT.class);
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.TestInfo;
  * Rolling deployments change a subscription at random, while instances and the master are killed.
  * {@code -Ddeployment.seed} repeats the choices of a run, and {@code -Ddeployment.rounds} sets its length.
  */
+@GateOnly
 class RollingDeploymentIT {
 
     private static final Path FOLDER = Install.folderFor(RollingDeploymentIT.class);

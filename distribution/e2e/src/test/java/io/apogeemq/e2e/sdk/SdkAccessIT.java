@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.LeasedMessage;
 import io.apogeemq.client.consumer.SimpleConsumer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The Java SDK with credentials, at the gateway of one of two masters with access control. */
+@GateOnly
 class SdkAccessIT {
     private static final Path FOLDER = Install.folderFor(SdkAccessIT.class);
     private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";

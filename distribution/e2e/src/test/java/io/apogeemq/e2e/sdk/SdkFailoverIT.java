@@ -2,6 +2,7 @@ package io.apogeemq.e2e.sdk;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
@@ -17,6 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The master is killed under the load of an SDK whose endpoint is the slave. */
+@GateOnly
 class SdkFailoverIT {
     private static final Path FOLDER = Install.folderFor(SdkFailoverIT.class);
     private static final int ENOUGH_MESSAGES = 100;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.common.Quick;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import java.net.InetSocketAddress;
@@ -13,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The soak test notices when a promise is broken. */
+@Quick
 class DeliveriesTest {
     private static final InetSocketAddress HOST = new InetSocketAddress("127.0.0.1", 1);
 

@@ -2,6 +2,7 @@ package io.apogeemq.e2e.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
         named = "soak.minutes",
         matches = "0",
         disabledReason = "takes an hour, see docs/internals/testing.md")
+@GateOnly
 class SoakIT {
     private static final Logger log = LoggerFactory.getLogger(SoakIT.class);
     private static final Duration LENGTH =

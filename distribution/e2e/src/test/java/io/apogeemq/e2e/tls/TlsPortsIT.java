@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** All ports of {@code mqstandalone}, and {@code mqadmin} as its client. */
+@GateOnly
 class TlsPortsIT {
     private static final Path FOLDER = Install.folderFor(TlsPortsIT.class);
     private static final String CONSOLE = "The console is at ";

@@ -8,6 +8,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.FilterExpression;
 import io.apogeemq.client.consumer.PullConsumer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * are added on both sides. Whoever has it serves what was there before: every message, byte for byte,
  * at its queue offset, with its tags, and the groups stand where they stood.
  */
+@GateOnly
 class LiveMigrationIT {
     private static final int FIRST_JAVA_ON_WHICH_THE_PEER_CANNOT_RESTART = 25;
     private static final String BROKER_NAME = "broker-a";

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.ApacheBroker;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * and in the nightly build back. Whoever has it finds the open transactions of the other. In the end
  * each committed message is there once.
  */
+@GateOnly
 class TransactionMigrationIT {
     private static final int FIRST_JAVA_ON_WHICH_THE_PEER_CANNOT_RESTART = 25;
     private static final String BROKER_NAME = "broker-a";

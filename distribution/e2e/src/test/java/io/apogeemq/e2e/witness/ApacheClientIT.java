@@ -20,7 +20,6 @@ import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.OurServers;
 import io.apogeemq.e2e.Peer;
 import io.apogeemq.e2e.PeerProcess;
-import io.apogeemq.e2e.Quick;
 import io.apogeemq.e2e.Received;
 import io.apogeemq.e2e.Servers;
 import java.nio.file.Path;
@@ -103,7 +102,6 @@ class ApacheClientIT {
         witness.close();
     }
 
-    @Quick
     @Order(1)
     @ParameterizedTest
     @ValueSource(
@@ -127,7 +125,6 @@ class ApacheClientIT {
         witness.play(scenario);
     }
 
-    @Quick
     @Order(2)
     @Test
     void theClientHasNothingToComplainAbout() {

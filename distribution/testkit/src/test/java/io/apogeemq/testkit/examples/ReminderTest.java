@@ -6,6 +6,7 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PullConsumer;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.testkit.EmbeddedBroker;
 import io.apogeemq.testkit.WithEmbeddedBroker;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 @WithEmbeddedBroker(
         topics = {"reminders", "invoices"},
         groups = "billing")
+@Live
 class ReminderTest {
     @Test
     void remindsAfterTwoHours(EmbeddedBroker broker) throws Exception {

@@ -16,6 +16,7 @@ import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendReceipt;
 import io.apogeemq.client.telemetry.MicrometerMetrics;
 import io.apogeemq.client.telemetry.OpenTelemetrySpans;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @WithEmbeddedBroker(topics = {"polled", "pushed", "popped"})
+@Live
 class TelemetryTest {
     @RegisterExtension static final OpenTelemetryExtension SDK = OpenTelemetryExtension.create();
 

@@ -7,6 +7,7 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.telemetry.OpenTelemetrySpans;
+import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.testkit.EmbeddedBroker;
 import io.apogeemq.testkit.WithEmbeddedBroker;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @WithEmbeddedBroker(topics = "orders", shared = true)
+@Live
 class TracingTest {
     @RegisterExtension static final OpenTelemetryExtension SDK = OpenTelemetryExtension.create();
 

@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.controller.model;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Slow;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * Three brokers, and all commands in all orders: every state that {@value #DEPTH} commands can reach
  * is visited, and every step from it is checked.
  */
+@Slow
 class EveryOrderTest {
     private static final int BROKERS = 3;
     private static final int DEPTH = 6;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What a member makes of damaged, failing and foreign data. */
+@Live
 class RaftDataTest extends RaftGroupFixture {
     @Test
     void aDamagedSnapshotIsReplacedByTheLogOrStopsTheStart() throws IOException {

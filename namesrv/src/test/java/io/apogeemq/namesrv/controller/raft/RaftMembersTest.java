@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.controller.raft;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.remoting.server.TestPorts;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members are added to a group and removed from it. */
+@Live
 class RaftMembersTest extends RaftGroupFixture {
     @Test
     void aGroupChangesOnlyInWaysThatLeaveAMajority() throws Exception {

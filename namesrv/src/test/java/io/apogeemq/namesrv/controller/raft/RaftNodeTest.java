@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 
+@Live
 class RaftNodeTest extends RaftGroupFixture {
     @Test
     void aSingleMemberKeepsItsStateOverRestarts() {

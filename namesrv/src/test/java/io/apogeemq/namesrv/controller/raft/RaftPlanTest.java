@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.namesrv.controller.model.PutPlan;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The controllers of nodes, whose plan lists the old and the new members during a change. */
+@Live
 class RaftPlanTest extends RaftGroupFixture {
 
     @Test

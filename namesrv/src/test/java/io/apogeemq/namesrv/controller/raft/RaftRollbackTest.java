@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.controller.raft;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members come back from snapshots of their disks. */
+@Live
 class RaftRollbackTest extends RaftRollbackFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -2,6 +2,7 @@ package io.apogeemq.compare.load;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
+@Live
 class IdleTest {
     @Test
     void countsTheSleepsOfEachThread() throws Exception {

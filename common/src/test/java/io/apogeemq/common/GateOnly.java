@@ -1,4 +1,4 @@
-package io.apogeemq.e2e;
+package io.apogeemq.common;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -6,8 +6,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** One of the few end-to-end tests that {@code run-tests} runs. It needs no tool and no root. */
+/** A test that only the release gate runs, because it costs too much for {@code .ci/run}. */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-@Tag("quick")
-public @interface Quick {}
+@Tag("gate")
+@net.jqwik.api.Tag("gate")
+public @interface GateOnly {}
