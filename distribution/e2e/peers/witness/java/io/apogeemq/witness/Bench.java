@@ -193,6 +193,7 @@ final class Bench {
             throws MQClientException {
         TransactionMQProducer producer = new TransactionMQProducer(name("producers"), user.hook());
         configure(producer);
+        producer.setSendMsgTimeout(SEND_TIMEOUT_MILLIS);
         producer.setTransactionListener(listener);
         producer.start();
         shutdowns.push(producer::shutdown);
@@ -209,6 +210,8 @@ final class Bench {
         client.setInstanceName(SHARED_INSTANCE + user.instanceSuffix());
         client.setHeartbeatBrokerInterval(heartbeatMillis);
         client.setPollNameServerInterval(pollMillis);
+        client.setMqClientApiTimeout(
+                Integer.getInteger("witness.apiTimeoutMillis", client.getMqClientApiTimeout()));
     }
 
     /**

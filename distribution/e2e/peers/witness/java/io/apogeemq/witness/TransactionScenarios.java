@@ -32,6 +32,17 @@ final class TransactionScenarios {
         private final Map<String, Integer> numbers = new ConcurrentHashMap<>();
         private final Map<String, Integer> questions = new ConcurrentHashMap<>();
         private final Set<String> committed = ConcurrentHashMap.newKeySet(); // keys of messages
+        private volatile String sending = ""; // its key
+
+        void send(TransactionMQProducer producer, String topic, int number) throws Exception {
+            Message message = SendScenarios.smallMessage(topic, number);
+            sending = message.getKeys();
+            try {
+                producer.sendMessageInTransaction(message, number);
+            } finally {
+                sending = "";
+            }
+        }
 
         @Override
         public LocalTransactionState executeLocalTransaction(Message message, Object number) {
@@ -48,6 +59,9 @@ final class TransactionScenarios {
 
         @Override
         public LocalTransactionState checkLocalTransaction(MessageExt message) {
+            if (sending.equals(message.getKeys())) {
+                return LocalTransactionState.UNKNOW; // after a stall, a check can overtake its send
+            }
             Integer number = numbers.get(message.getTransactionId());
             int times = questions.merge(message.getTransactionId(), 1, Integer::sum);
             if (number == null) {
@@ -85,7 +99,7 @@ final class TransactionScenarios {
         TransactionMQProducer producer = bench.transactionProducer(decisions);
 
         for (int i = 0; i < MESSAGES; i++) {
-            producer.sendMessageInTransaction(SendScenarios.smallMessage(topic, i), i);
+            decisions.send(producer, topic, i);
         }
 
         Expect.soon(decisions::areAllAsked, () -> "asked only " + decisions.questions);
@@ -132,7 +146,7 @@ final class TransactionScenarios {
             Decisions decisions) {
         for (int i = 0; !isStopped.get(); i++) {
             try {
-                producer.sendMessageInTransaction(SendScenarios.smallMessage(topic, i), i);
+                decisions.send(producer, topic, i);
             } catch (Exception e) {
                 // The broker may be away. The next message has another number.
                 LockSupport.parkNanos(PAUSE_AFTER_FAILURE_NANOS);

@@ -6,12 +6,14 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.Deadlines;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.Quick;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.e2e.replication.BrokerGroup;
 import io.apogeemq.remoting.server.TestPorts;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -43,7 +45,11 @@ class RoundTripTest {
         servers = new BrokerGroup(folder);
         startBroker();
         apache =
-                PeerProcess.start(Peer.ROCKETMQ_5, folder.resolve("apache"), servers.nameServers());
+                PeerProcess.start(
+                        Peer.ROCKETMQ_5,
+                        folder.resolve("apache"),
+                        servers.nameServers(),
+                        List.of("-Dwitness.apiTimeoutMillis=" + Deadlines.PATIENCE.toMillis()));
     }
 
     private static void startBroker() {
