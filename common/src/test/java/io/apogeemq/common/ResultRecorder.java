@@ -1,5 +1,6 @@
 package io.apogeemq.common;
 
+import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
@@ -30,9 +31,6 @@ import org.junit.platform.launcher.TestPlan;
  * <p>Threads: a JVM runs one test at a time.
  */
 public final class ResultRecorder implements TestExecutionListener {
-    /** An assumption that fails with these first words keeps its class from counting as passed. */
-    public static final String NOT_SHOWN = "not shown: ";
-
     private static final int LONGEST_REASON = 600;
     private static final int MILLIS_PER_TICK = 10;
 

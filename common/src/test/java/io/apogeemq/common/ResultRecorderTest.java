@@ -69,6 +69,7 @@ class ResultRecorderTest {
                         LOSS,
                         new AssertionError("not refused", new HttpTimeoutException("no answer")),
                         new ConditionTimeoutException("no message", new BindException()),
+                        new MissedDeadline("no response from 'a' to request 11 within 5 ms"),
                         new TimeoutException("the pull is still parked"),
                         new BindException().initCause(new SSLHandshakeException("refused")),
                         new IndexOutOfBoundsException("no first\n\tmessage \ud800"))) {
@@ -99,7 +100,7 @@ class ResultRecorderTest {
         inTest = new TestAbortedException("4.9 can't pop");
         assertEquals("PASSED 1 0 1", outcome(LiveSample.class));
 
-        inTest = new TestAbortedException(ResultRecorder.NOT_SHOWN + "it needs four cores");
+        inTest = new TestAbortedException(SkipReasons.NOT_SHOWN + "it needs four cores");
         assertEquals("NOT_SHOWN 1 0 1", outcome(LiveSample.class));
     }
 

@@ -1,6 +1,9 @@
 package io.apogeemq.common;
 
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -9,11 +12,15 @@ import java.util.stream.Stream;
  */
 final class SecondTryRule {
     private static final int MOST_CAUSES = 20; // causes can form a circle
-    private static final String OUR_TIMEOUT = "io.apogeemq.client.error.TimedOutException";
+
+    /** The timeouts of a request for a reply, of a pull, and of a pop. */
+    private static final Pattern AWAITS_A_MESSAGE =
+            Pattern.compile("^no consumer replied|to request (11|361|200050|200054|200070) within");
 
     /** By name, because most of them are in later modules. */
     private static final Set<String> OF_A_BUSY_MACHINE =
             Set.of(
+                    "io.apogeemq.client.error.TimedOutException",
                     "io.apogeemq.remoting.transport.RemotingException$ConnectFailed",
                     "io.apogeemq.remoting.transport.RemotingException$TimedOut",
                     "java.net.BindException",
@@ -30,28 +37,26 @@ final class SecondTryRule {
     }
 
     private static boolean comesFromTime(Throwable failure) {
-        Throwable cause = failure;
-        for (int depth = 0; cause != null && depth < MOST_CAUSES; depth++) {
+        List<Throwable> causes =
+                Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .limit(MOST_CAUSES)
+                        .toList();
+        if (causes.stream().anyMatch(SecondTryRule::concernsAMessageOrACertificate)) {
+            return false;
+        }
+        for (Throwable cause : causes) {
             String type = cause.getClass().getName();
-            if (cause instanceof MissedDeadline) {
+            if (cause instanceof MissedDeadline || OF_A_BUSY_MACHINE.contains(type)) {
                 return true;
             } else if (cause instanceof AssertionError || type.startsWith("org.awaitility.")) {
                 return false;
-            } else if (type.equals(OUR_TIMEOUT)) {
-                return !cause.getMessage()
-                        .startsWith("no consumer replied"); // a reply is a message
-            } else if (OF_A_BUSY_MACHINE.contains(type)) {
-                return !isRefusedByTls(cause);
             }
-            cause = cause.getCause();
         }
         return false;
     }
 
-    /** A refused certificate is an access decision. */
-    private static boolean isRefusedByTls(Throwable failure) {
-        return Stream.iterate(failure, it -> it != null, Throwable::getCause)
-                .limit(MOST_CAUSES)
-                .anyMatch(it -> it.getClass().getName().matches(".*\\.(ssl|tls)\\..*"));
+    private static boolean concernsAMessageOrACertificate(Throwable cause) {
+        return AWAITS_A_MESSAGE.matcher(String.valueOf(cause.getMessage())).find()
+                || cause.getClass().getName().matches(".*\\.(ssl|tls)\\..*");
     }
 }

@@ -25,6 +25,7 @@ final class InputHashes {
 
     private final TestSources sources;
     private final Map<Path, String> ofTests = new HashMap<>();
+    private final Map<Path, Long> modifiedMillis = new HashMap<>();
     private final Set<TestSource> readersOfPages;
     private final String ofShared;
     private final String ofManual;
@@ -50,6 +51,7 @@ final class InputHashes {
             }
             String entry =
                     name + " " + Files.isExecutable(file) + " " + hash(Files.readAllBytes(file));
+            modifiedMillis.put(file, file.toFile().lastModified());
             all.add(entry);
             if (name.matches("docs/.*|[^/]*\\.md")) {
                 manual.add(entry);
@@ -60,6 +62,16 @@ final class InputHashes {
         ofShared = hash(shared);
         ofManual = hash(manual);
         ofAll = hash(all);
+    }
+
+    /** A result of other files must not be kept under these hashes. */
+    void requireUnchanged() {
+        for (Map.Entry<Path, Long> file : modifiedMillis.entrySet()) {
+            if (file.getKey().toFile().lastModified() != file.getValue()) {
+                throw new IllegalArgumentException(
+                        file.getKey() + " has changed while the gate ran. Start it again.");
+            }
+        }
     }
 
     /** @param how the methods and options that it runs with */

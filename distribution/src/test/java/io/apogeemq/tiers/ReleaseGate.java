@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -37,39 +37,71 @@ final class ReleaseGate {
     void run(String part, List<String> arguments, TestRun tests, RunReport report)
             throws IOException, InterruptedException {
         for (Step step : plan.steps(part)) {
-            Map<String, Check> left = new LinkedHashMap<>();
-            checks(step).filter(it -> !it.hasPassed()).forEach(it -> left.put(it.name(), it));
-            if (left.isEmpty()) {
+            List<Check> due = new ArrayList<>();
+            for (Check check : checks(step).filter(it -> !it.hasPassed()).toList()) {
+                if (check.outcome().equals(Outcome.FAILED.name())) {
+                    // Resuming must not be a second try for a lost message.
+                    report.fail(
+                            "FAILED earlier, with the same files: "
+                                    + check.what()
+                                    + "\n  Mend it. If the machine was at fault, delete "
+                                    + check.file());
+                } else {
+                    due.add(check);
+                }
+            }
+            if (due.isEmpty()) {
                 continue;
             }
+            hashes.requireUnchanged();
             if (step.isCommand()) {
-                runCommand(step, left.values().iterator().next(), report);
+                runCommand(step, due.get(0), report);
             } else {
-                Map<String, String> chosen = new LinkedHashMap<>();
-                left.forEach((name, check) -> chosen.put(name, check.what()));
-                report.say(
-                        "running "
-                                + left.size()
-                                + " of "
-                                + step.tests().size()
-                                + " classes "
-                                + String.join(" ", step.words()));
-                tests.run(
+                report.say("running %s of %s classes".formatted(due.size(), step.tests().size()));
+                runTests(
+                        due,
                         Stream.of(arguments, step.words(), options).flatMap(List::stream).toList(),
-                        chosen,
-                        result ->
-                                Optional.ofNullable(left.get(result.name()))
-                                        .ifPresent(it -> it.record(result.outcome())));
+                        tests,
+                        report);
             }
         }
+    }
+
+    private static void runTests(
+            List<Check> due, List<String> arguments, TestRun tests, RunReport report)
+            throws IOException, InterruptedException {
+        Map<String, String> chosen = new LinkedHashMap<>();
+        for (Check check : due) {
+            chosen.put(check.name(), check.what());
+            if (check.outcome().equals(Outcome.LATE.name())) {
+                report.say("SECOND TRY: " + check.what() + " ran out of time in an earlier run");
+            }
+        }
+        int failuresBefore = report.failures();
+        tests.run(arguments, chosen, result -> record(result, due));
+        if (report.failures() > failuresBefore && due.stream().allMatch(Check::hasPassed)) {
+            due.forEach(
+                    it -> it.record(Outcome.UNFINISHED)); // no class is to blame, so none counts
+        }
+    }
+
+    private static void record(ClassResult result, List<Check> due) {
+        due.stream()
+                .filter(it -> it.name().equals(result.name()))
+                .forEach(it -> it.record(result.outcome()));
     }
 
     private static void runCommand(Step step, Check check, RunReport report)
             throws IOException, InterruptedException {
         report.say("running " + check.what());
-        boolean hasPassed = new ProcessBuilder(step.words()).inheritIO().start().waitFor() == 0;
-        check.record(hasPassed ? Outcome.PASSED : Outcome.FAILED);
-        if (!hasPassed) {
+        int exitCode = new ProcessBuilder(step.words()).inheritIO().start().waitFor();
+        check.record(
+                switch (exitCode) {
+                    case 0 -> Outcome.PASSED;
+                    case 1 -> Outcome.FAILED;
+                    default -> Outcome.UNFINISHED; // a missing tool, or a signal
+                });
+        if (exitCode != 0) {
             report.fail("FAILED: " + check.what());
         }
     }

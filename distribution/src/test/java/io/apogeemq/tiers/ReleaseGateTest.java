@@ -75,7 +75,7 @@ class ReleaseGateTest {
     }
 
     @Test
-    void whatHasNotPassedIsListedAndRunsAgain() throws Exception {
+    void whatHasNotPassedIsListedAndAFailureStaysUntilItIsMended() throws Exception {
         build.plan("ATest", Outcome.FAILED);
         build.plan("BTest", Outcome.LATE);
         build.plan("CIT", Outcome.NOT_SHOWN);
@@ -88,7 +88,27 @@ class ReleaseGateTest {
                         " failed: io.apogeemq.p.ATest",
                         " not shown: io.apogeemq.p.CIT"),
                 gate().status("all", false).replaceAll(" +", " ").lines().toList());
-        assertEquals(List.of("ATest", "CIT"), run());
+        assertEquals(List.of("CIT"), run());
+        assertFalse(report.isGreen());
+        assertEquals(List.of("ATest", "BTest"), runAfterChanging(TESTS + "ATest.java"));
+        assertTrue(report.isGreen());
+    }
+
+    @Test
+    void aFailureOfMavenAfterTheTestsIsNotForgotten() throws Exception {
+        build.succeeds = false;
+
+        run();
+
+        assertFalse(report.isGreen() || gate().hasPassed("all"));
+    }
+
+    @Test
+    void stopsWhenTheCheckoutChanges() {
+        plan = "part all\ncommand rm " + root.resolve("docs/page.md") + "\ntests p.*";
+
+        assertThrows(IllegalArgumentException.class, this::run);
+        assertEquals(List.of(), build.ran);
     }
 
     @Test

@@ -68,6 +68,10 @@ final class RunReport {
         return results.isEmpty();
     }
 
+    int failures() {
+        return failures.size();
+    }
+
     boolean isGreen() {
         return failures.isEmpty();
     }

@@ -48,11 +48,14 @@ final class RunTests {
             return gate(onlyAsks);
         } else if (options.remove("--explore")) {
             return explore();
-        } else if (options.remove("--rest")) {
-            return tier("rest", SECOND_TIER_BUDGET, "verify", "-Prest");
         }
-        if (options.stream().anyMatch(it -> it.startsWith("-Dtest="))) {
-            return tier("named", FIRST_TIER_BUDGET, "test", "-T2", "-Denforcer.skip");
+        boolean isRest = options.remove("--rest");
+        if (hasOption("-Dit.test=")) {
+            return tier("named", PART_BUDGET, "verify", "-Dtest=none");
+        } else if (hasOption("-Dtest=")) {
+            return tier("named", PART_BUDGET, "test", "-T2", "-Denforcer.skip");
+        } else if (isRest) {
+            return tier("rest", SECOND_TIER_BUDGET, "verify", "-Prest");
         }
         return tier("quick", FIRST_TIER_BUDGET, "test", "-Pquick", "-T2", "-Denforcer.skip");
     }
@@ -109,8 +112,7 @@ final class RunTests {
         if (needs.contains(GatePlan.Need.TOOLS)) {
             outputOf("sh", "distribution/checks/check-tools", "--nightly");
         }
-        if (needs.contains(GatePlan.Need.RELEASE)
-                && options.stream().noneMatch(it -> it.startsWith(UPGRADE_FROM))) {
+        if (needs.contains(GatePlan.Need.RELEASE) && !hasOption(UPGRADE_FROM)) {
             return List.of(
                     UPGRADE_FROM
                             + outputOf("sh", "distribution/checks/build-last-release").strip());
@@ -153,6 +155,10 @@ final class RunTests {
         arguments.add("-Dsurefire.timeout=" + secondsOfAModule);
         arguments.add("-Dfailsafe.timeout=" + secondsOfAModule);
         return arguments;
+    }
+
+    private boolean hasOption(String start) {
+        return options.stream().anyMatch(it -> it.startsWith(start));
     }
 
     /** Takes what stands before the first option. */

@@ -19,6 +19,7 @@ final class ScriptedBuild implements Build {
     List<String> lastArguments = List.of();
     String interruptedAt = "";
     String missing = "";
+    boolean succeeds = true;
 
     private final Path module;
     private final Map<String, Deque<Outcome>> planned = new HashMap<>();
@@ -42,7 +43,7 @@ final class ScriptedBuild implements Build {
                 }
             }
         }
-        return true;
+        return succeeds;
     }
 
     private void runClass(String name, Consumer<ClassResult> listener)

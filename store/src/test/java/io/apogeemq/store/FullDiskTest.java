@@ -1,5 +1,6 @@
 package io.apogeemq.store;
 
+import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -64,7 +65,8 @@ class FullDiskTest {
         boolean hasNoUnshare = exitCode == 1 && !output().contains("Exception");
         assumeTrue(
                 exitCode != SKIPPED && !hasNoUnshare,
-                "a small disk can't be mounted here, neither by root nor in a user namespace: "
+                NOT_SHOWN
+                        + "a small disk can't be mounted here, neither by root nor in a user namespace: "
                         + output());
         assertEquals(0, exitCode, output());
     }

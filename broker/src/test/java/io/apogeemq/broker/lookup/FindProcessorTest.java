@@ -40,13 +40,14 @@ class FindProcessorTest {
             broker.awaitVisible("T", 0, 1000);
             var search = new QueryMessageRequestHeader("T", "k", 64, 0, Long.MAX_VALUE, false, "");
 
-            Answer answer =
-                    assertFasterThan(
-                            TOOLS_WAIT, () -> broker.call(RequestCode.FIND_MESSAGES, search));
+            long start = System.nanoTime();
+            Answer answer = broker.call(RequestCode.FIND_MESSAGES, search);
+            Duration took = Duration.ofNanos(System.nanoTime() - start);
 
             assertEquals(
                     Collections.nCopies(64, "T"),
                     answer.messages().stream().map(it -> it.topic()).toList());
+            assertFasterThan(TOOLS_WAIT, took);
         }
     }
 }

@@ -215,11 +215,11 @@ class SendRetryTest {
 
             long tookMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
             assertTrue(tookMillis >= 390, () -> "took " + tookMillis);
-            assertFasterThan(Duration.ofSeconds(5), Duration.ofMillis(tookMillis));
             assertTrue(error.mayBeStored());
             assertInstanceOf(TimedOutException.class, error.getCause());
             assertTrue(error.getMessage().contains("was not finished within 400 ms"));
             assertTrue(error.getMessage().contains("may have stored it"));
+            assertFasterThan(Duration.ofSeconds(5), Duration.ofMillis(tookMillis));
         }
     }
 

@@ -352,12 +352,9 @@ class SignInTest {
             }
 
             assertTrue(answered < 100, answered + " guesses were answered");
-            assertEquals(
-                    401,
-                    assertFasterThan(
-                                    Duration.ofSeconds(45),
-                                    () -> http.post("/sign-in", "name=root"))
-                            .statusCode());
+            long start = System.nanoTime();
+            assertEquals(401, http.post("/sign-in", "name=root").statusCode());
+            assertFasterThan(Duration.ofSeconds(45), Duration.ofNanos(System.nanoTime() - start));
         }
     }
 

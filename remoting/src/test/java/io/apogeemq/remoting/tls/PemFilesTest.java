@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.tls;
 
+import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -149,7 +150,7 @@ class PemFilesTest {
         try {
             process = new ProcessBuilder(words).redirectErrorStream(true).start();
         } catch (IOException e) {
-            return abort("needs openssl on the PATH");
+            return abort(NOT_SHOWN + "needs openssl on the PATH");
         }
         String output = new String(process.getInputStream().readAllBytes(), ISO_8859_1);
         assertEquals(0, process.waitFor(), output);

@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.deploy;
 
+import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -162,7 +163,7 @@ class HelmChartIT {
         List<Pod> all = Stream.concat(brokers.stream(), namesrvs.stream()).toList();
         assumeTrue(
                 all.stream().flatMap(pod -> pod.ports().stream()).allMatch(TestPorts::isFree),
-                "a server on this machine has one of the chart's ports");
+                NOT_SHOWN + "a server on this machine has one of the chart's ports");
         STAGE.write(
                 "apply",
                 "/etc/apogeemq/apply.yaml",

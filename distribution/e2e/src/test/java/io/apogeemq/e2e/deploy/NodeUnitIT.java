@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.deploy;
 
+import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -51,7 +52,7 @@ class NodeUnitIT {
     void aReadOnlyFolderIsReportedWithItsRemedy(String setting) throws IOException {
         assumeTrue(
                 finish(QUICK, "sh", "-c", "unshare -Urm true").awaitExit(Deadline.LONG) == 0,
-                "needs user namespaces");
+                NOT_SHOWN + "needs user namespaces");
         Path node = initCluster();
         Path volume = Files.createDirectory(folder.resolve("volume"));
         if (!setting.contains("VOLUME")) { // then a store is a link to it

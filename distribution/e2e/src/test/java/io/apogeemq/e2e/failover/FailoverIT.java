@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.failover;
 
+import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -206,7 +207,10 @@ class FailoverIT {
     private static void assumePartitions() {
         assumeTrue(
                 network.obstacle().isEmpty(),
-                () -> "needs root, ip, unshare and nsenter: " + network.obstacle().orElseThrow());
+                () ->
+                        NOT_SHOWN
+                                + "needs root, ip, unshare and nsenter: "
+                                + network.obstacle().orElseThrow());
     }
 
     /** Lets the system calls of the store fail. Sockets and the server's own log use others. */
@@ -219,7 +223,9 @@ class FailoverIT {
         try (OsProcess strace =
                 OsProcess.start("strace", FOLDER, Map.of(), List.of("sh", "-c", command))) {
             String said = strace.awaitLine(line -> true, "at all");
-            assumeTrue(said.contains(" attached"), "needs strace and the right to use it: " + said);
+            assumeTrue(
+                    said.contains(" attached"),
+                    NOT_SHOWN + "needs strace and the right to use it: " + said);
             Deadline.await(
                     () -> master.logged("ERROR").size() > errors,
                     () -> "the broker has not noticed its disk");

@@ -1,11 +1,11 @@
 package io.apogeemq.e2e.failover;
 
+import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.apogeemq.common.GateOnly;
-import io.apogeemq.common.ResultRecorder;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
@@ -21,13 +21,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -257,25 +257,26 @@ class NodesUnderTrafficIT {
     }
 
     private static Set<String> stepsWith(List<Traffic.Row> rows, Predicate<Tally.Cell> sign) {
-        return rows.stream()
-                .flatMap(row -> row.cells().entrySet().stream())
-                .filter(step -> sign.test(step.getValue()))
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toSet());
+        Set<String> steps = new HashSet<>();
+        for (Traffic.Row row : rows) {
+            row.cells().keySet().stream()
+                    .filter(step -> sign.test(row.cells().get(step)))
+                    .forEach(step -> steps.add(row.application() + " at " + step));
+        }
+        return steps;
     }
 
-    /** A lost message has failed the test before this, on any machine. */
+    /** A timeout explains a failed send or a repeat. A loss or a wrong order fails on any machine. */
     private static void assertUnnoticed(List<Traffic.Row> rows) {
-        assumeFalse(
-                Runtime.getRuntime().availableProcessors() < ENOUGH_CORES && isStarved(rows),
-                ResultRecorder.NOT_SHOWN
-                        + "the clients timed out, and this case needs "
-                        + ENOUGH_CORES
-                        + " cores");
-        Traffic.assertNone("noticed", rows, row -> true, it -> !it.isClean());
+        Traffic.assertNone(
+                "lost or out of order", rows, row -> true, it -> it.lost + it.disorder > 0);
         if (Boolean.getBoolean("nodes.benchmark")) {
             Traffic.assertNone("pauses above 2 s", rows, row -> true, it -> it.pauseMillis > 2000);
         }
+        assumeFalse(
+                Runtime.getRuntime().availableProcessors() < ENOUGH_CORES && isStarved(rows),
+                NOT_SHOWN + "the clients timed out, and this case needs four cores");
+        Traffic.assertNone("noticed", rows, row -> true, it -> !it.isClean());
     }
 
     private Traffic newTraffic(Application... usual) throws IOException {

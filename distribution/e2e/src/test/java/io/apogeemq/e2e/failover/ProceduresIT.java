@@ -144,8 +144,10 @@ class ProceduresIT {
         shop.close();
         machines.close();
         machines = new Machines(earlier, desk, old);
-        // Release 0.5 has no shared names.
-        machines.run("set-up", block("set-up").replaceFirst(" --sharedName \\S+", ""));
+        boolean lacksSharedNames = old.home().endsWith("apogeemq-0.5.0");
+        String setUp = block("set-up");
+        machines.run(
+                "set-up", lacksSharedNames ? setUp.replaceFirst(" --sharedName \\S+", "") : setUp);
         openShop(earlier);
 
         assertUpgrades(earlier);

@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.interop;
 
+import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apogeemq.common.GateOnly;
@@ -64,6 +65,6 @@ class OurClientOnApacheIT extends OurClientScenarios {
     private static void assumeBrokerCanRestart() {
         assumeTrue(
                 Runtime.version().feature() < FIRST_JAVA_ON_WHICH_THE_PEER_CANNOT_RESTART,
-                "Apache's broker can't be restarted on this Java");
+                NOT_SHOWN + "Apache's broker can't be restarted on this Java");
     }
 }

@@ -78,10 +78,9 @@ class RevokedAtSlavesTest {
         succeeds(master, send(user));
 
         var byKey = new QueryMessageRequestHeader("T", user, 1, 0, Long.MAX_VALUE, false, "");
-        int found =
-                call(user, slave, RemotingCommand.request(RequestCode.QUERY_MESSAGE, byKey)).join();
+        var found = call(user, slave, RemotingCommand.request(RequestCode.QUERY_MESSAGE, byKey));
         assertEquals(NO_PERMISSION, waiting.join(), user);
-        assertNotEquals(SUCCESS, found, user);
+        assertNotEquals(SUCCESS, found.join(), user);
     }
 
     private static void awaitThat(Callable<Boolean> condition) {

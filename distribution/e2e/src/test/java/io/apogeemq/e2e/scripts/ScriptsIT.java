@@ -1,6 +1,7 @@
 package io.apogeemq.e2e.scripts;
 
 import static io.apogeemq.common.Deadlines.assertFasterThan;
+import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -301,15 +302,16 @@ class ScriptsIT {
             quickest = took.compareTo(quickest) < 0 ? took : quickest;
         }
 
-        assertFasterThan(QUICK_STOP, quickest);
         assertFalse(Files.exists(Path.of(storeOf("stopped"), "abort")), "not a clean stop");
+        assertFasterThan(QUICK_STOP, quickest);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"dash", "bash", "busybox sh"})
     void runsUnderAnyShellFromAnyFolder(String shell) {
         List<String> command = new ArrayList<>(Arrays.asList(shell.split(" ")));
-        Assumptions.assumeTrue(isOnPath(command.get(0)), shell + " is not on this machine");
+        Assumptions.assumeTrue(
+                isOnPath(command.get(0)), NOT_SHOWN + shell + " is not on this machine");
         command.add(script("mqnamesrv"));
         command.add("listenPort=" + port);
 
