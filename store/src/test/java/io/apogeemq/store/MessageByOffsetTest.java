@@ -3,7 +3,7 @@ package io.apogeemq.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.common.Slow;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.file.MappedSlice;
@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Slow
+@GateOnly
 class MessageByOffsetTest {
     @Test
     void findsMessagesButNoRecordInABodyBeforeAndAfterTheDispatch(@TempDir Path root) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.access.User;
 import io.apogeemq.common.error.MqException;
@@ -95,6 +96,7 @@ class AclFilesTest {
     }
 
     @Test
+    @GateOnly
     void largeFilesAreReplacedOrRefusedWithoutExhaustingTheHeap()
             throws IOException, InterruptedException {
         Path output = conf.resolve("output");

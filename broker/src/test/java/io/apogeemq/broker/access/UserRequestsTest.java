@@ -29,6 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
@@ -233,6 +234,7 @@ class UserRequestsTest {
     }
 
     @Test
+    @GateOnly
     void rulesFillTheTableOnlyAsFarAsOneAnswerListsThem() {
         start(ON, INITIAL);
         List<Rule> large =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.code.RequestCode;
@@ -228,6 +229,7 @@ class ArchiveWriterTest {
     }
 
     @Test
+    @GateOnly
     void readersPassWhatWasLeftOutBehindTheLastObject() throws IOException {
         start("fileReservedTime=1");
         broker.create("T", 1, LONG);

@@ -4,6 +4,7 @@ import static io.apogeemq.broker.archive.ArchivingBroker.succeeds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -22,6 +23,7 @@ class ArchivedTimesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-730, 30})
+    @GateOnly
     void itNeitherLooksOldNorHidesOtherObjects(int days) {
         try (var broker = new ArchivingBroker(store, archive, "fileReservedTime=1")) {
             broker.create("T", 1, "+retention=400d");

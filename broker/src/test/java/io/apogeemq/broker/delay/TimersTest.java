@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
@@ -356,6 +357,7 @@ class TimersTest {
     }
 
     @Test
+    @GateOnly
     void deliversEverythingWhenTimerFilesCanBeWrittenAgain() throws Exception {
         RefusingFiles files = new RefusingFiles();
         Predicate<Path> timerLog = path -> path.toString().contains("timerlog");

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -94,6 +95,7 @@ class WaitingRetriesTest {
     }
 
     @Test
+    @GateOnly
     void countsTheRetriesOfAPolicyUntilTheirTimersFire() {
         GroupDriver patient = retryingAfter(Duration.ofHours(1));
         broker.send("T", 0, "TIMER_DELAY_SEC\00136000\2"); // no retry

@@ -12,6 +12,7 @@ import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.archive.ArchivingBroker;
 import io.apogeemq.broker.metrics.Samples;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -132,6 +133,7 @@ class ArchivedPopTest {
 
     /** To open a named pipe blocks, as a hung mount does. */
     @Test
+    @GateOnly
     void aLeaseThatWaitsForTheArchiveComesAgainAfterAStopOrAFailure(@TempDir Path own)
             throws Exception {
         Path place = Files.createDirectory(own.resolve("archive"));

@@ -3,6 +3,7 @@ package io.apogeemq.broker.subscription;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.subscription.Member.Way;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.remoting.code.RequestCode;
 import java.time.Duration;
@@ -68,6 +69,7 @@ class WaitingQueuesTest extends MembersFixture {
 
     @ParameterizedTest
     @EnumSource(names = {"ORDERLY", "LITE_PULL"})
+    @GateOnly
     void whatTheNextOwnerReadsItselfIsNoDeadLetter(Way way) {
         differ(way);
         awaitThat(() -> !payments.seek(0).pull(TOPIC).messages().isEmpty());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.topic.Retention;
@@ -217,6 +218,7 @@ class ApplyTest {
     }
 
     @Test
+    @GateOnly
     void waitsForALateSetAvoidsAClosedOneAndStopsAtOneThatIsDown() throws IOException {
         try (var first = CommandServer.start(folder.resolve("a"))) {
             Function<String, CommandLineRun> run =

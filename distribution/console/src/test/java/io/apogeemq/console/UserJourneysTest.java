@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
@@ -57,6 +58,7 @@ class UserJourneysTest {
     }
 
     @Test
+    @GateOnly
     void aBrokerDiesAndReturnsWhileThePageIsOpen() {
         cluster.startBroker("broker-b");
         open("/");
@@ -149,6 +151,7 @@ class UserJourneysTest {
     }
 
     @Test
+    @GateOnly
     void everyPageFitsAPhone() {
         String topic = "inventory_updates_from_the_warehouses_in_europe";
         String group = "search_indexer_of_the_product_catalogue";

@@ -3,7 +3,7 @@ package io.apogeemq.namesrv.route;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.common.Slow;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.DataVersion;
@@ -24,7 +24,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
 /** For any sequence of actions by brokers and operators, the table equals the model. */
-@Slow
+@GateOnly
 class RouteTablePropertyTest {
     private static final List<String> TOPICS = List.of("t0", "t1", "t2", "t3", "t4");
 

@@ -2,7 +2,7 @@ package io.apogeemq.store.crash;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.apogeemq.common.Slow;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.store.crash.CrashScenario.Trace;
 import io.apogeemq.store.file.StoreLayout;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * The simulator has teeth: each of these breaks one thing that the store relies on, and is noticed
  * within a few hundred seeds.
  */
-@Slow
+@GateOnly
 class SimulatorNoticesTest {
 
     private static final int MOST_SEEDS = 400;

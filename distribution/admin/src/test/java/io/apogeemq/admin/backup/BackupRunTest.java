@@ -12,6 +12,7 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.io.Crc;
@@ -257,6 +258,7 @@ class BackupRunTest {
     }
 
     @Test
+    @GateOnly
     void copiesTablesThatAreLargerThanAFrame() throws IOException {
         byte[] noise = new byte[5000];
         Random random = new Random(1);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.admin.Context;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.error.MqException;
@@ -55,6 +56,7 @@ class RenewCertificatesTest {
     }
 
     @Test
+    @GateOnly
     void runningNodesTakeNewCertificatesAndACaNearItsEndIsExtended() throws IOException {
         CertifiedKey ca = Keytool.newAuthority(20);
         start(new Authority.Own(ca, ca.chain(), 10));

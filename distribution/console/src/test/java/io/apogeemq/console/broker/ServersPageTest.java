@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.console.Http;
 import io.apogeemq.console.Traffic;
@@ -22,6 +23,7 @@ class ServersPageTest {
     @TempDir Path home;
 
     @Test
+    @GateOnly
     void showsWhoAnswersWhoLeadsAndWhoDisagrees() {
         try (var servers = new ControlledCluster(home)) {
             Http http = new Http(servers.console().url());
@@ -86,6 +88,7 @@ class ServersPageTest {
     }
 
     @Test
+    @GateOnly
     void controllersAreOneGroupWhicheverOfThemBrokersName() {
         try (var servers = new ControlledCluster(home)) {
             servers.startBrokerOfThirdController();

@@ -11,6 +11,7 @@ import io.apogeemq.client.consumer.FilterExpression;
 import io.apogeemq.client.consumer.LeasedMessage;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -131,6 +132,7 @@ class GroupPagesTest {
     }
 
     @Test
+    @GateOnly
     void whatAListenerHoldsIsDeliveredButNotConsumed() {
         cluster.createTopic("held", 1);
         IntStream.range(0, 4).forEach(i -> traffic.send("held", "key"));

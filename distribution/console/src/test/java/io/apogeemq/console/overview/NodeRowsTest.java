@@ -2,6 +2,7 @@ package io.apogeemq.console.overview;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.console.Console;
 import io.apogeemq.console.ConsoleCluster;
@@ -61,6 +62,7 @@ class NodeRowsTest {
     }
 
     @Test
+    @GateOnly
     void theOverviewShowsWhichNodesJoinAndHowFarTheirCopiesAre(@TempDir Path home) {
         Plan plan =
                 Planner.add(

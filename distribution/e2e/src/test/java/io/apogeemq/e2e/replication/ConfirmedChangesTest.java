@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
@@ -98,6 +99,7 @@ class ConfirmedChangesTest {
     }
 
     @Test
+    @GateOnly
     void aSlaveGetsTablesThatAreLargerThanAFrame() throws IOException {
         List<TopicConfig> topics =
                 IntStream.range(0, 45_000).mapToObj(i -> topic("T".repeat(120) + i, 1, 6)).toList();
@@ -200,6 +202,7 @@ class ConfirmedChangesTest {
     }
 
     @Test
+    @GateOnly
     void anIdleMasterAppendsNothing() {
         startElected();
         calls.setGroup(a, SubscriptionGroupConfig.builder("G").retryMaxTimes(3).build());

@@ -10,6 +10,7 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.topic.QueuePermission;
@@ -71,6 +72,7 @@ class DivertTroubleTest {
     }
 
     @Test
+    @GateOnly
     void stopsOnAFullDiskAndContinuesBehindWhatHasExpiredSince() {
         startWithBacklog(LARGE, QUICK_RETENTION);
         startSlowly();

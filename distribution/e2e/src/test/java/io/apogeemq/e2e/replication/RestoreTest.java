@@ -13,6 +13,7 @@ import io.apogeemq.client.admin.TopicReader;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
@@ -289,6 +290,7 @@ class RestoreTest {
     }
 
     @Test
+    @GateOnly
     void failsForABrokerNameWithoutAMaster() {
         BrokerServer slave = group.startSlave("b", 1);
         await().atMost(PATIENCE).until(() -> slave.registeredCount() == 1);

@@ -9,6 +9,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendReceipt;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
@@ -165,6 +166,7 @@ class ApacheClientIT {
                 "retry-orderly",
                 "sql-changed"
             })
+    @GateOnly
     void consumersGoOnAtTheRightMessage(String scenario) {
         assumeNewestOrNightly();
         witness.play(scenario);
@@ -182,6 +184,7 @@ class ApacheClientIT {
     @Order(3)
     @ParameterizedTest
     @ValueSource(strings = {"reset-idle", "reset-broadcast"})
+    @GateOnly
     void runningConsumersFollowAReset(String scenario) {
         assumeTrue(peer == Peer.ROCKETMQ_5 && servers instanceof OurServers);
         witness.play(scenario);
@@ -224,6 +227,7 @@ class ApacheClientIT {
 
     @Order(3)
     @Test
+    @GateOnly
     void poppedKeysKeepTheirOrderWhileOneHangs() {
         assumeTrue(peer == Peer.ROCKETMQ_5);
         witness.play("pop-keys");
@@ -292,6 +296,7 @@ class ApacheClientIT {
 
     @Order(5)
     @Test
+    @GateOnly
     void sendsOnWhatItHasReceived() {
         assumeTrue(
                 servers instanceof OurServers, "Apache's broker keeps the committed one waiting");
@@ -387,6 +392,7 @@ class ApacheClientIT {
 
     @Order(7)
     @Test
+    @GateOnly
     void theClientEndsWhenItsProgramDoes() {
         assertEquals(0, witness.finish(), () -> peer + ": " + witness);
     }

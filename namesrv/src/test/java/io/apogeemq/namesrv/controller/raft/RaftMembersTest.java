@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.controller.raft;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.namesrv.controller.model.ControllerState;
@@ -63,6 +64,7 @@ class RaftMembersTest extends RaftGroupFixture {
     /** No command follows, whose answer would tell the leader how far the new member is. */
     @ParameterizedTest
     @CsvSource({"false,1", "false,2", "false,3", "true,1", "true,2", "true,3"})
+    @GateOnly
     void anIdleGroupAddsAMemberWhoseAnswerIsLost(boolean hasSnapshot, int lostAnswer) {
         if (hasSnapshot) {
             stoppedSingleMember();

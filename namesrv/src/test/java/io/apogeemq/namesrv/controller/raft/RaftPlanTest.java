@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.model.ControllerState;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RaftPlanTest extends RaftGroupFixture {
 
     @Test
+    @GateOnly
     void aGroupGrowsSwapsAndShrinksInOneStepEach() throws Exception {
         ControllerState expected = stoppedSingleMember();
         start("n0", JOIN);
@@ -58,6 +60,7 @@ class RaftPlanTest extends RaftGroupFixture {
     }
 
     @Test
+    @GateOnly
     void newMembersFoundNoGroupWhileTheOldOneIsDown() {
         ControllerState expected = stoppedSingleMember();
         start("n0", JOIN);
@@ -78,6 +81,7 @@ class RaftPlanTest extends RaftGroupFixture {
     /** The leader has logged a step of the change, which nobody else has, and needs a new member's vote. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @GateOnly
     void allMembersRestartInTheMiddleOfAChange(boolean isFirstStep) throws Exception {
         ControllerState expected = stoppedSingleMember();
         start("n0", JOIN);

@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.controller.raft;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** More ways in which a member comes to have decisions that the other two lack. */
 @Live
+@GateOnly
 class RaftRivalHistoriesTest extends RaftRollbackFixture {
     /** Without a snapshot, as after a power cut, the member replays its log. */
     @Test

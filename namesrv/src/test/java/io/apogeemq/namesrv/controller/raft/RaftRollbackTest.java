@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.controller.raft;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.namesrv.controller.model.ControllerState;
@@ -41,6 +42,7 @@ class RaftRollbackTest extends RaftRollbackFixture {
     }
 
     @Test
+    @GateOnly
     void threeMembersOfDifferentAgesElectTheNewest() throws IOException {
         copyAtThreeMoments();
         commit("forgotten");
