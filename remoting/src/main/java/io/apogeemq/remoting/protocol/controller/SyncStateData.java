@@ -16,7 +16,9 @@ import java.util.Objects;
  * @param undecided the replica sets on nodes whose logs have not decided who leads
  */
 public record SyncStateData(
-        Map<String, Group> replicasInfoTable, @Wire.Sparse Map<String, Undecided> undecided)
+        Map<String, Group> replicasInfoTable,
+        @Wire.Sparse Map<String, Undecided> undecided,
+        @Wire.Sparse List<SickNode> sickNodes)
         implements BoundBody {
 
     /** Among the names of a request, it asks for all. RocketMQ's controller ignores it. */
@@ -25,6 +27,11 @@ public record SyncStateData(
     public SyncStateData {
         replicasInfoTable = Map.copyOf(replicasInfoTable);
         undecided = Map.copyOf(undecided);
+        sickNodes = List.copyOf(sickNodes);
+    }
+
+    public SyncStateData(Map<String, Group> replicasInfoTable, Map<String, Undecided> undecided) {
+        this(replicasInfoTable, undecided, List.of());
     }
 
     public SyncStateData(Map<String, Group> replicasInfoTable) {
