@@ -63,6 +63,14 @@ public interface Machine extends Loops {
     /** What this process notices about itself. */
     ProcessWatch watch();
 
+    /**
+     * The longest time for which one of the clients' io threads has been stuck in its current work; 0
+     * if none is. Never blocks. It is as exact as the interval between the calls.
+     */
+    default long ioStallNanos() {
+        return 0;
+    }
+
     /** A pool of threads with a bounded queue. */
     Workers workers(String name, int threads, int queueCapacity);
 
