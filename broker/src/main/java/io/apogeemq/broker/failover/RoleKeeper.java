@@ -1,30 +1,26 @@
 package io.apogeemq.broker.failover;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.failover.Assignment.Following;
+import io.apogeemq.broker.failover.Assignment.Leading;
 import io.apogeemq.common.concurrent.Clock;
-import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.client.Caller;
-import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
-import io.apogeemq.remoting.protocol.controller.AlterSyncStateSetRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
-import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.controller.GetReplicaInfoRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
-import io.apogeemq.remoting.protocol.controller.SyncStateSet;
 import io.apogeemq.remoting.protocol.controller.Undecided;
 import io.apogeemq.remoting.protocol.inspect.WaitingBroker;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
@@ -35,7 +31,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -59,18 +54,12 @@ public final class RoleKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RoleKeeper.class);
     private static final String TASK = "heartbeat";
     private static final long NOT_REGISTERED = -1;
-    private static final int UNKNOWN_EPOCH = -1;
+
     private static final byte[] NO_BODY = {};
 
     /** Most brokers have their role by then. */
     private static final Duration FIRST_REPORT = Duration.ofSeconds(2);
 
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(4);
-
-    /** A stopping broker that has no master for so long takes it that the whole cluster stops. */
-    private static final Duration ALONE_AFTER = Duration.ofSeconds(3);
-
-    private static final Duration STAY_STEP = Duration.ofMillis(100);
     private static final Duration LEASE_RETRY = Duration.ofMillis(20);
 
     /** The broker whose role this is. Only {@link #markOutdated} and {@link #recordBatches} wait. */
@@ -130,23 +119,6 @@ public final class RoleKeeper implements AutoCloseable {
         Optional<Slaves> slaves(int epoch);
     }
 
-    /** What the controller has decided. */
-    private record Decision(ControllerHeartbeatResponseHeader header, SyncStateSet inSync) {
-        static Optional<Decision> read(Response response) {
-            var header = ControllerHeartbeatResponseHeader.read(response.fields());
-            return header.master().masterBrokerId() == MasterHeader.NO_VALUE
-                            || response.body().length == 0
-                    ? Optional.empty()
-                    : Optional.of(
-                            new Decision(
-                                    header, WireJson.read(response.body(), SyncStateSet.class)));
-        }
-
-        MasterHeader master() {
-            return header.master();
-        }
-    }
-
     private final BrokerIdentity identity;
     private final FailoverConfig config;
     private final Broker broker;
@@ -157,36 +129,26 @@ public final class RoleKeeper implements AutoCloseable {
     private final HandOver handOver;
     private final LeadReturn leadReturn;
     private final Resignation resignation;
+    private final InSyncNegotiation negotiation;
+    private final PlannedStop stop;
     private final Clock clock;
     private final long processStartNanos;
     private final Loop thread;
     private volatile boolean isWoken = true;
     private volatile boolean isClosing;
-    private volatile boolean isStopping;
     private volatile boolean isPreferred;
-    private volatile CompletableFuture<Void> handedOver = new CompletableFuture<>();
 
     // written by: heartbeat
-    private volatile Optional<Master> master = Optional.empty();
-    private volatile int leadingEpoch; // 0: a slave
-    private volatile long
-            inRoutesUntilNanos; // until then, a client may take this broker for the master
-    private volatile int
-            comparedEpoch; // the latest whose master was elected after a comparison of logs
-    private volatile boolean hasUncleanRival;
+    private volatile Assignment assignment = Assignment.NONE;
+    private volatile int comparedEpoch; // the latest that began with a comparison of logs
     private volatile boolean movesAsPlanned; // stays set: a restarted controller may not know it
-    private volatile long leaseFromNanos; // when the last heartbeat was sent that named this master
+    private volatile String lastProblem = "";
 
     // confined to heartbeat
     private long id = NOT_REGISTERED;
     private boolean isRegistered;
-    private boolean isSetInherited; // this master has not reviewed the in-sync set yet
-    private Set<Long> uncleanCandidates = Set.of();
     private long dueNanos;
     private long reportDueNanos;
-    private int undecidedAt =
-            UNKNOWN_EPOCH; // epoch of an in-sync set that a request may still change
-    private volatile String lastProblem = ""; // others read it
 
     public RoleKeeper(
             BrokerIdentity identity,
@@ -201,14 +163,14 @@ public final class RoleKeeper implements AutoCloseable {
         this.broker = broker;
         this.clock = machine.clock();
         this.processStartNanos = machine.watch().startNanos();
-        this.leaseFromNanos = clock.nanoTime() - config.leaseNanos();
         this.reportDueNanos = clock.nanoTime() + FIRST_REPORT.toNanos();
-        this.inRoutesUntilNanos = clock.nanoTime();
+        this.stop = new PlannedStop(identity.brokerName(), broker, clock);
         this.handOver = new HandOver(clock);
         this.leadReturn = new LeadReturn(clock, config.clients());
         this.resignation = new Resignation(broker, clock);
         this.client = machine.client();
         this.controller = new ControllerClient(client, config.controllers(), clock);
+        this.negotiation = new InSyncNegotiation(identity.brokerName(), controller);
         this.membership =
                 new Membership(
                         identity,
@@ -239,7 +201,12 @@ public final class RoleKeeper implements AutoCloseable {
 
     /** The current master; empty if there is none, or if it is this broker. */
     public Optional<Master> master() {
-        return master;
+        return assignment instanceof Following it ? Optional.of(it.master()) : Optional.empty();
+    }
+
+    /** 0 unless this broker is the master. Hot. */
+    private int leadingEpoch() {
+        return assignment instanceof Leading it ? it.epoch() : 0;
     }
 
     /** Whether the members had to compare their logs for the election of this epoch. */
@@ -259,12 +226,12 @@ public final class RoleKeeper implements AutoCloseable {
 
     /** Whether the lead of this replica set moves without a failure, so that old routes are usual. */
     public boolean movesAsPlanned() {
-        return movesAsPlanned || isStopping;
+        return movesAsPlanned || stop.hasBegun();
     }
 
     /** Whether this broker is the master of that epoch, and has not resigned. Hot. */
     public boolean takesMessagesIn(int epoch) {
-        return leadingEpoch == epoch && !hasResignedFrom(epoch);
+        return leadingEpoch() == epoch && !hasResignedFrom(epoch);
     }
 
     public boolean hasResignedFrom(int epoch) {
@@ -273,15 +240,12 @@ public final class RoleKeeper implements AutoCloseable {
 
     /** Waits until another member leads, if one can. This broker is not elected again. */
     public void handOver() {
-        handedOver = new CompletableFuture<>();
-        isStopping = true;
-        wake();
-        clock.awaitEnd(handedOver, STOP_TIMEOUT);
+        stop.begin(this::wake);
     }
 
     /** Undoes {@link #handOver}: this broker can be in sync, and be elected. */
     public void resume() {
-        isStopping = false;
+        stop.cancel();
         wake();
     }
 
@@ -290,27 +254,7 @@ public final class RoleKeeper implements AutoCloseable {
      * slave, which serves their pulls and passes their other requests on.
      */
     public void stay(CompletableFuture<?> hurry) {
-        if (isNeededByClients()) {
-            log.info(
-                    "staying until clients have their new routes; another signal ends that broker={} seconds={}",
-                    identity.brokerName(),
-                    Duration.ofNanos(inRoutesUntilNanos - clock.nanoTime()).toSeconds());
-        }
-        if (inRoutesUntilNanos - clock.nanoTime()
-                > 0) { // until the relays of the others know the new master
-            clock.awaitEnd(new CompletableFuture<>(), FailoverConfig.HEARTBEAT);
-        }
-        Deadline alone = Deadline.after(ALONE_AFTER, clock);
-        while (isNeededByClients() && !hurry.isDone() && !alone.hasPassed()) {
-            if (!broker.lacksMaster()) {
-                alone = Deadline.after(ALONE_AFTER, clock);
-            }
-            clock.awaitEnd(new CompletableFuture<>(), STAY_STEP);
-        }
-    }
-
-    private boolean isNeededByClients() {
-        return inRoutesUntilNanos - clock.nanoTime() > 0 && broker.hasClients();
+        stop.stay(hurry);
     }
 
     private long turn() {
@@ -322,7 +266,7 @@ public final class RoleKeeper implements AutoCloseable {
         // The brokers of a node beat together, so that one wake-up of an io thread serves them all.
         long interval = FailoverConfig.HEARTBEAT.toNanos();
         dueNanos = now + interval - Math.floorMod(now - processStartNanos, interval);
-        resignation.withdrawIfOverdue(leadingEpoch);
+        resignation.withdrawIfOverdue(leadingEpoch());
         try {
             if (!isRegistered) {
                 controller.forgetHeartbeat();
@@ -349,9 +293,9 @@ public final class RoleKeeper implements AutoCloseable {
     }
 
     private void giveUpRole() {
-        master = Optional.empty();
-        if (leadingEpoch != 0) {
-            leadingEpoch = 0;
+        boolean wasLeading = assignment instanceof Leading;
+        assignment = Assignment.NONE;
+        if (wasLeading) {
             broker.follow(id);
         }
     }
@@ -365,8 +309,10 @@ public final class RoleKeeper implements AutoCloseable {
     private void waitFor(String text) {
         leadReturn.interrupt();
         // The controllers may only be electing their leader, which is worth a wait for clients.
-        if (isStopping && !hasLease(leadingEpoch) && (leadingEpoch == 0 || !broker.hasClients())) {
-            handedOver.complete(null);
+        if (stop.hasBegun()
+                && !hasLease(leadingEpoch())
+                && (leadingEpoch() == 0 || !broker.hasClients())) {
+            stop.endHandOver();
         }
         reportWaiting(text);
         if (!text.equals(lastProblem) && !isClosing) {
@@ -397,31 +343,12 @@ public final class RoleKeeper implements AutoCloseable {
 
     private void heartbeat() throws IOException {
         long sent = clock.nanoTime();
-        boolean hasResigned = hasResignedFrom(leadingEpoch);
-        boolean isLeaving = isStopping && (leadingEpoch == 0 || hasResigned);
-        ControllerHeartbeatRequestHeader header =
-                new ControllerHeartbeatRequestHeader(
-                        new BrokerHeartbeatRequestHeader(
-                                identity.clusterName(),
-                                identity.address(),
-                                identity.brokerName(),
-                                id,
-                                broker.epoch(),
-                                broker.logEnd(),
-                                broker.confirmedOffset(),
-                                config.silenceLimit().toMillis(),
-                                config.priority()),
-                        isLeaving ? Condition.LEAVING : broker.condition(),
-                        true,
-                        Room.valueOf(broker.room().name()),
-                        broker.slaves(leadingEpoch).map(Slaves::eligible).orElse(Set.of()),
-                        isPreferred,
-                        hasResignedFrom(broker.epoch()),
-                        testimony.isPresent() ? broker.standing() : Standing.ELSEWHERE,
-                        broker.origin());
-        Optional<Decision> answered = Decision.read(controller.beat(header));
+        boolean hasResigned = hasResignedFrom(leadingEpoch());
+        boolean isLeaving = stop.hasBegun() && (leadingEpoch() == 0 || hasResigned);
+        Optional<ControllerAnswer> answered =
+                ControllerAnswer.read(controller.beat(report(isLeaving)));
         if (hasResigned) { // asks for the election at once
-            answered = answered.filter(it -> it.master().masterEpoch() != leadingEpoch);
+            answered = answered.filter(it -> it.master().masterEpoch() != leadingEpoch());
         }
         if (answered.isEmpty()
                 && !hasResigned
@@ -429,7 +356,7 @@ public final class RoleKeeper implements AutoCloseable {
                 && mustWait(testimony.get())) {
             return;
         }
-        Decision now = answered.isPresent() ? answered.get() : elect();
+        ControllerAnswer now = answered.isPresent() ? answered.get() : elect();
         requireOurs(now.master());
         if (testimony.filter(Testimony::wasAsked).isPresent()) {
             comparedEpoch = now.master().masterEpoch();
@@ -438,58 +365,115 @@ public final class RoleKeeper implements AutoCloseable {
         if (now.header().hasPreferred()) {
             movesAsPlanned = true;
         }
-        if (now.master().masterBrokerId() == id) {
-            if (answered.isPresent()) { // other answers are given also while an election runs
-                leaseFromNanos = sent;
-                uncleanCandidates = now.header().uncleanCandidates();
-                hasUncleanRival = !now.inSync().syncStateSet().containsAll(uncleanCandidates);
-            } else if (now.master().masterEpoch() != leadingEpoch) {
-                wake();
-            } else if (!hasLease(leadingEpoch)) { // alone, it confirms nothing without one
-                dueNanos = clock.nanoTime() + LEASE_RETRY.toNanos();
-            }
-            lead(now.master(), now.inSync());
-            Optional<Slaves> slaves = broker.slaves(leadingEpoch);
-            if (slaves.isPresent()) {
-                updateInSyncSet(slaves.get(), now);
-                isSetInherited &= answered.isEmpty(); // no other answer names the absent
-            }
-            answered.ifPresent(
-                    it ->
-                            handOver.onAnswer(
-                                    it.header().canHandOver(), !others(it.inSync()).isEmpty()));
-            if (answered.isPresent() && slaves.isPresent()) {
-                resignIfDue(now, slaves.get());
-            }
+        if (now.master().masterBrokerId() != id) {
+            follow(now.master(), isLeaving);
+        } else if (answered.isPresent()) {
+            leadWithLease(now, sent + config.leaseNanos());
         } else {
-            leadReturn.interrupt();
-            if (leadingEpoch != 0) {
-                inRoutesUntilNanos = clock.nanoTime() + config.clients().untilRouted().toNanos();
-            }
-            leadingEpoch = 0;
-            master =
-                    Optional.of(
-                            new Master(
-                                    now.master().masterAddress(),
-                                    now.master().masterEpoch(),
-                                    now.master().forcedEpoch()));
-            if (!isLeaving || isNeededByClients()) { // else a new role would only delay the stop
-                broker.follow(id);
-            }
-            if (isLeaving) {
-                handedOver.complete(null);
-            }
+            leadWithoutLease(now);
         }
         lastProblem = "";
     }
 
-    private void resignIfDue(Decision now, Slaves slaves) {
-        if (isStopping) {
-            Set<Long> successors = others(now.inSync());
+    private ControllerHeartbeatRequestHeader report(boolean isLeaving) {
+        return new ControllerHeartbeatRequestHeader(
+                new BrokerHeartbeatRequestHeader(
+                        identity.clusterName(),
+                        identity.address(),
+                        identity.brokerName(),
+                        id,
+                        broker.epoch(),
+                        broker.logEnd(),
+                        broker.confirmedOffset(),
+                        config.silenceLimit().toMillis(),
+                        config.priority()),
+                isLeaving ? Condition.LEAVING : broker.condition(),
+                true,
+                Room.valueOf(broker.room().name()),
+                broker.slaves(leadingEpoch()).map(Slaves::eligible).orElse(Set.of()),
+                isPreferred,
+                hasResignedFrom(broker.epoch()),
+                testimony.isPresent() ? broker.standing() : Standing.ELSEWHERE,
+                broker.origin());
+    }
+
+    private void follow(MasterHeader named, boolean isLeaving) {
+        leadReturn.interrupt();
+        if (assignment instanceof Leading) {
+            stop.staysInRoutesFor(config.clients().untilRouted());
+        }
+        assignment =
+                new Following(
+                        new Master(
+                                named.masterAddress(), named.masterEpoch(), named.forcedEpoch()));
+        if (!isLeaving || stop.isNeededByClients()) { // else a new role would only delay the stop
+            broker.follow(id);
+        }
+        if (isLeaving) {
+            stop.endHandOver();
+        }
+    }
+
+    private void leadWithLease(ControllerAnswer now, long leaseEndNanos) throws IOException {
+        negotiation.noteRivals(now);
+        lead(now, leaseEndNanos);
+        Optional<Slaves> slaves = broker.slaves(leadingEpoch());
+        if (slaves.isPresent()) {
+            negotiation.update(slaves.get(), now, true);
+        }
+        handOver.onAnswer(now.header().canHandOver(), !now.slaves().isEmpty());
+        slaves.ifPresent(it -> resignIfDue(now, it));
+    }
+
+    /** Only the answer to a heartbeat renews the lease. Others are given also while an election runs. */
+    private void leadWithoutLease(ControllerAnswer now) throws IOException {
+        if (now.master().masterEpoch() != leadingEpoch()) {
+            wake();
+            lead(now, clock.nanoTime());
+        } else if (!hasLease(leadingEpoch())) { // alone, it confirms nothing without one
+            dueNanos = clock.nanoTime() + LEASE_RETRY.toNanos();
+        }
+        Optional<Slaves> slaves = broker.slaves(leadingEpoch());
+        if (slaves.isPresent()) {
+            negotiation.update(slaves.get(), now, false);
+        }
+    }
+
+    private void lead(ControllerAnswer now, long leaseEndNanos) {
+        MasterHeader elected = now.master();
+        int epoch = elected.masterEpoch();
+        Assignment before = assignment;
+        assignment = new Leading(epoch, leaseEndNanos);
+        if (before instanceof Leading it && it.epoch() == epoch) {
+            return;
+        }
+        handOver.onElected(before instanceof Assignment.None);
+        stop.staysInRoutesFor(Duration.ZERO); // without a successor, a stop waits for nobody
+        negotiation.inherit();
+        // An election that this log has missed may not have been clean. The winner of an
+        // unclean one may have crashed before it noted where its queues end.
+        boolean isClean =
+                elected.reason().isClean()
+                        && broker.epoch() == epoch - 1
+                        && broker.epochOfLastRecord() >= elected.forcedEpoch();
+        broker.lead(
+                new Leadership(
+                        epoch,
+                        elected.reason().text(),
+                        isClean,
+                        now.slaves(),
+                        () -> hasLease(epoch),
+                        negotiation::hasUncleanRival,
+                        this::wake));
+    }
+
+    private void resignIfDue(ControllerAnswer now, Slaves slaves) {
+        if (stop.hasBegun()) {
+            Set<Long> successors = now.slaves();
             successors.removeAll(now.header().absent());
             successors.removeAll(slaves.eligible());
             if (successors.isEmpty()) {
-                handedOver.complete(null);
+                stop.endHandOver();
             } else {
                 resign("this broker stops");
             }
@@ -506,7 +490,7 @@ public final class RoleKeeper implements AutoCloseable {
     private void resign(String why) {
         log.info("handing over the lead broker={} why={}", identity.brokerName(), why);
         movesAsPlanned = true;
-        resignation.begin(leadingEpoch);
+        resignation.begin(leadingEpoch());
         wake();
     }
 
@@ -520,14 +504,14 @@ public final class RoleKeeper implements AutoCloseable {
         return undecided.isPresent();
     }
 
-    private Decision elect() throws IOException {
+    private ControllerAnswer elect() throws IOException {
         controller.call(
                 RequestCode.CONTROLLER_ELECT_MASTER,
                 new ElectMasterRequestHeader(
                         identity.clusterName(), identity.brokerName(), id, false),
                 NO_BODY);
         var group = new GetReplicaInfoRequestHeader(identity.brokerName());
-        return Decision.read(
+        return ControllerAnswer.read(
                         controller.call(RequestCode.CONTROLLER_GET_REPLICA_INFO, group, NO_BODY))
                 .orElseThrow(() -> new IOException("no master is elected"));
     }
@@ -550,112 +534,13 @@ public final class RoleKeeper implements AutoCloseable {
         }
     }
 
-    private void lead(MasterHeader elected, SyncStateSet inSync) {
-        int epoch = elected.masterEpoch();
-        if (epoch != leadingEpoch) {
-            handOver.onElected(leadingEpoch == 0 && master.isEmpty());
-            leadingEpoch = epoch;
-            inRoutesUntilNanos = clock.nanoTime(); // without a successor, a stop waits for nobody
-            isSetInherited = true;
-            master = Optional.empty();
-            // An election that this log has missed may not have been clean. The winner of an
-            // unclean one may have crashed before it noted where its queues end.
-            boolean isClean =
-                    elected.reason().isClean()
-                            && broker.epoch() == epoch - 1
-                            && broker.epochOfLastRecord() >= elected.forcedEpoch();
-            broker.lead(
-                    new Leadership(
-                            epoch,
-                            elected.reason().text(),
-                            isClean,
-                            others(inSync),
-                            () -> hasLease(epoch),
-                            () -> hasUncleanRival,
-                            this::wake));
-        }
-    }
-
-    /**
-     * The master waits for joining members before the controller knows them, and for leaving ones
-     * until it does. A request that failed may still be granted, until the set has a new epoch.
-     */
-    private void updateInSyncSet(Slaves slaves, Decision now) throws IOException {
-        SyncStateSet present = now.inSync();
-        boolean isDecided = undecidedAt != present.syncStateSetEpoch();
-        if (isDecided) {
-            slaves.grant(others(present));
-        }
-        Set<Long> wanted = new TreeSet<>(slaves.propose());
-        if (isSetInherited) {
-            wanted.removeAll(now.header().absent());
-        }
-        if (isDecided && wanted.equals(others(present))) {
-            return;
-        }
-        undecidedAt = present.syncStateSetEpoch();
-        Set<Long> staying = others(present);
-        boolean losesMembers = staying.retainAll(wanted);
-        Optional<SyncStateSet> granted = askIfTaken(wanted, present);
-        // A slave that the controller does not take, such as one that stops, must keep no other
-        // out.
-        for (long slave : wanted) {
-            Set<Long> oneMore = new TreeSet<>(staying);
-            if (granted.isEmpty() && oneMore.add(slave) && !oneMore.equals(wanted)) {
-                granted = askIfTaken(oneMore, present);
-            }
-        }
-        if (granted.isEmpty() && !losesMembers && isDecided) {
-            undecidedAt = UNKNOWN_EPOCH;
-            return;
-        }
-        // Nor must it keep a lost one in the set.
-        SyncStateSet changed = granted.isPresent() ? granted.get() : askFor(staying, present);
-        log.info("in-sync set changed members={}", changed.syncStateSet());
-        slaves.grant(others(changed));
-    }
-
-    /** Empty if the controller does not take one of the slaves. */
-    private Optional<SyncStateSet> askIfTaken(Set<Long> slaves, SyncStateSet present)
-            throws IOException {
-        try {
-            return Optional.of(askFor(slaves, present));
-        } catch (ControllerClient.Refused e) {
-            if (e.code() != ResponseCode.CONTROLLER_BROKER_NOT_ALIVE
-                    && e.code() != ResponseCode.CONTROLLER_INVALID_REPLICAS) {
-                throw e;
-            }
-            return Optional.empty();
-        }
-    }
-
-    private SyncStateSet askFor(Set<Long> slaves, SyncStateSet present) throws IOException {
-        Set<Long> members = new TreeSet<>(slaves);
-        members.add(id);
-        hasUncleanRival =
-                !members.containsAll(uncleanCandidates)
-                        || !present.syncStateSet().containsAll(uncleanCandidates);
-        Response granted =
-                controller.call(
-                        RequestCode.CONTROLLER_ALTER_SYNC_STATE_SET,
-                        new AlterSyncStateSetRequestHeader(identity.brokerName(), id, leadingEpoch),
-                        new SyncStateSet(List.copyOf(members), present.syncStateSetEpoch())
-                                .toJson());
-        return WireJson.read(granted.body(), SyncStateSet.class);
-    }
-
-    private Set<Long> others(SyncStateSet members) {
-        Set<Long> others = new TreeSet<>(members.syncStateSet());
-        others.remove(id);
-        return others;
-    }
-
     /** Whether the controller can't have elected another master yet. Hot. */
     private boolean hasLease(int epoch) {
         // A controller elects as soon as the connection ends.
         return !isClosing
-                && leadingEpoch == epoch
-                && clock.nanoTime() - leaseFromNanos < config.leaseNanos();
+                && assignment instanceof Leading it
+                && it.epoch() == epoch
+                && it.leaseEndNanos() - clock.nanoTime() > 0;
     }
 
     /** The controllers have these addresses now. Any thread. */
