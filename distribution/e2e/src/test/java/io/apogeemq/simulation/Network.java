@@ -28,11 +28,22 @@ final class Network {
 
     private static final long RETRANSMISSION = 200 * Timeline.MILLISECOND;
 
+    private static final int SEGMENT_BYTES = 1460;
+
+    /** What a direction adds to the usual latency. It loses this share of its packets, and TCP sends them again. */
+    record Quality(long delayNanos, double loss, long nanosPerByte) {
+        static final Quality GOOD = new Quality(0, 0, 0);
+    }
+
+    /** Bytes on their way, which can't arrive before {@code due} is complete. */
+    private record Piece(ByteBuffer bytes, CompletableFuture<Void> due) {}
+
     private record Listener(SimulatedProcess process, Consumer<Socket> accept) {}
 
     private final Timeline time;
     private final Map<String, Listener> listeners = new HashMap<>(); // by address
     private final Map<List<String>, Long> cutUntil = new HashMap<>(); // by source and destination
+    private final Map<List<String>, Quality> qualities = new HashMap<>(); // the same
     private final Set<String> withoutPower = new HashSet<>();
     private final List<Socket> sockets = new ArrayList<>(); // the open ones
     private int lastPort = 1024;
@@ -45,6 +56,15 @@ final class Network {
 
     void cut(String from, String to, long nanos) {
         cutUntil.put(List.of(from, to), time.now() + nanos);
+    }
+
+    void degrade(String from, String to, Quality quality) {
+        qualities.put(List.of(from, to), quality);
+    }
+
+    void mendAll() {
+        cutUntil.clear();
+        qualities.clear();
     }
 
     void setPower(String host, boolean isOn) {
@@ -70,6 +90,35 @@ final class Network {
                 .filter(socket -> socket.process == process)
                 .toList()
                 .forEach(Socket::close);
+    }
+
+    private Quality quality(String from, String to) {
+        return qualities.getOrDefault(List.of(from, to), Quality.GOOD);
+    }
+
+    /** Each loss doubles TCP's timeout. */
+    private long lateness(String from, String to, long timeoutNanos) {
+        Quality quality = quality(from, to);
+        long nanos = quality.delayNanos();
+        for (long wait = timeoutNanos;
+                quality.loss() > 0 && time.random().nextDouble() < quality.loss();
+                wait *= 2) {
+            nanos += wait;
+        }
+        return nanos;
+    }
+
+    /** Draws what a bad link adds to a request and its answer. */
+    long roundTripLateness(String one, String other) {
+        return lateness(one, other, RETRANSMISSION) + lateness(other, one, RETRANSMISSION);
+    }
+
+    boolean connects(String one, String other) {
+        return passes(one, other) && passes(other, one);
+    }
+
+    private static String hostOf(String address) {
+        return address.substring(0, address.indexOf(':'));
     }
 
     private boolean passes(String from, String to) {
@@ -98,7 +147,11 @@ final class Network {
             return CompletableFuture.failedFuture(new IOException("no address"));
         }
         CompletableFuture<Socket> connected = from.within(timeout, new CompletableFuture<>());
-        from.after(latency(), () -> handshake(from, address, connected));
+        String host = hostOf(address);
+        long late =
+                lateness(from.host(), host, Timeline.SECOND)
+                        + lateness(host, from.host(), Timeline.SECOND);
+        from.after(latency() + late, () -> handshake(from, address, connected));
         return connected;
     }
 
@@ -107,9 +160,9 @@ final class Network {
         if (connected.isDone()) {
             return;
         }
-        String host = address.substring(0, address.indexOf(':'));
+        String host = hostOf(address);
         Listener listener = listeners.get(address);
-        if (!passes(from.host(), host) || !passes(host, from.host())) {
+        if (!connects(from.host(), host)) {
             from.after(Timeline.SECOND, () -> handshake(from, address, connected));
         } else if (listener == null) {
             connected.completeExceptionally(new ConnectException("Connection refused"));
@@ -127,7 +180,7 @@ final class Network {
         private final SimulatedProcess process;
         private final int port = ++lastPort;
         private final Inbox<ByteBuffer> inbox = new Inbox<>();
-        private final Deque<ByteBuffer> underWay = new ArrayDeque<>();
+        private final Deque<Piece> underWay = new ArrayDeque<>();
         private Socket other;
         private boolean readsWait = true;
 
@@ -151,11 +204,23 @@ final class Network {
         /** Sends bytes in one piece. */
         void send(ByteBuffer bytes) {
             if (!inbox.isClosed() && (process.isAlive() || !bytes.hasRemaining())) {
-                underWay.add(bytes);
+                long late = lateness(process.host(), other.process.host(), RETRANSMISSION);
+                underWay.add(
+                        new Piece(bytes, process.progress().thenCompose(any -> time.delay(late))));
                 if (underWay.size() == 1) {
-                    time.after(latency(), this::deliver);
+                    deliverSoon();
                 }
             }
+        }
+
+        private long nanosPerByte() {
+            return quality(process.host(), other.process.host()).nanosPerByte();
+        }
+
+        private void deliverSoon() {
+            Piece next = underWay.element();
+            long nanos = latency() + next.bytes().remaining() * nanosPerByte();
+            next.due().thenRun(() -> time.after(nanos, this::deliver));
         }
 
         private void deliver() {
@@ -169,9 +234,9 @@ final class Network {
                 underWay.clear();
                 inbox.add(END);
             } else {
-                other.inbox.add(underWay.remove());
+                other.inbox.add(underWay.remove().bytes());
                 if (!underWay.isEmpty()) {
-                    time.after(latency(), this::deliver);
+                    deliverSoon();
                 }
             }
         }
@@ -191,7 +256,13 @@ final class Network {
             if (!next.position(next.position() + count).hasRemaining()) {
                 inbox.items().remove();
             }
-            return count;
+            ByteBuffer more = inbox.items().peek();
+            boolean readsOn =
+                    process.isCatchingUp()
+                            && more != null
+                            && more.hasRemaining()
+                            && into.hasRemaining();
+            return readsOn ? count + read(into) : count;
         }
 
         @Override
@@ -207,6 +278,9 @@ final class Network {
             if (all.limit() > 1 && time.oneIn(10)) {
                 all.position(time.random().nextInt(1, all.limit()));
                 send(all.slice(0, all.position()));
+            }
+            while (nanosPerByte() > 0 && all.remaining() > SEGMENT_BYTES) {
+                send(take(all, SEGMENT_BYTES));
             }
             send(all);
         }
@@ -235,17 +309,20 @@ final class Network {
                 return false;
             }
             readsWait = false;
-            inbox.onChange(() -> callWhileReadable(reader));
-            callWhileReadable(reader);
+            SimulatedThread thread = process.nextIoThread();
+            inbox.onChange(() -> callWhileReadable(thread, reader));
+            callWhileReadable(thread, reader);
             return true;
         }
 
-        private void callWhileReadable(Runnable reader) {
+        private void callWhileReadable(SimulatedThread thread, Runnable reader) {
             if (!inbox.items().isEmpty() && !inbox.isClosed()) {
-                process.run(
+                process.after(
+                        0,
+                        thread,
                         () -> {
                             reader.run();
-                            callWhileReadable(reader);
+                            callWhileReadable(thread, reader);
                         });
             }
         }

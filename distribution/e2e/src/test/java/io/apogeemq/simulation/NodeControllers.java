@@ -45,11 +45,17 @@ import org.slf4j.LoggerFactory;
  * A majority of that list elects the member with the newest state. Empty members found a group if they are a majority and
  * have met nobody with data. A member that returns takes the leader's state, and now and then deposes the leader if its
  * own term is later. Members with different lists can have a leader each, until one reaches the other.
+ *
+ * <p>With {@link #startHeartbeats}, members lose touch over bad links and in pauses. A commit waits for the disks of the
+ * leader and of a majority. A leader whose own disk alone keeps it waiting gives up, and a vote needs a quick disk.
  */
 final class NodeControllers {
     private static final Logger log = LoggerFactory.getLogger(NodeControllers.class);
     private static final Path FILE = NodeHost.DATA.resolve("controller/state");
     private static final long RETRY = 10 * Timeline.SECOND;
+    private static final long HEARTBEAT = 100 * Timeline.MILLISECOND;
+    private static final long ELECTION_TIMEOUT = 600 * Timeline.MILLISECOND;
+    private static final long FLUSH_PATIENCE = 2 * Timeline.SECOND;
     private static final Comparator<Member> OLDEST_FIRST =
             Comparator.<Member>comparingLong(it -> it.term).thenComparingLong(it -> it.index);
 
@@ -93,6 +99,48 @@ final class NodeControllers {
 
     boolean hasLeader() {
         return running.values().stream().anyMatch(it -> it.isLeading);
+    }
+
+    private Optional<Member> leading() {
+        return running.values().stream().filter(it -> it.isLeading).findFirst();
+    }
+
+    Optional<NodeHost> leader() {
+        return leading().map(it -> it.host);
+    }
+
+    /** A set as it was decided last. */
+    BrokerGroup group(String set) {
+        return running.values().stream()
+                .max(OLDEST_FIRST)
+                .flatMap(it -> it.state.group(set))
+                .orElseThrow();
+    }
+
+    /** Makes the controller of a node the leader. */
+    void moveLead(NodeHost host) {
+        running.get(ClusterPlan.controllerOf(host.name())).lead();
+    }
+
+    void freeze(NodeHost host, long nanos) {
+        running.values().stream()
+                .filter(it -> it.host == host)
+                .forEach(it -> it.process.freeze(nanos));
+    }
+
+    /** Without these, only starts and stops change the leader. */
+    void startHeartbeats() {
+        boolean hasChanged = false;
+        for (Member one : running.values()) {
+            for (Member other : running.values()) {
+                hasChanged |= one.probe(other);
+            }
+        }
+        if (hasChanged || !hasLeader()) {
+            running.values().forEach(Member::requireMajority);
+            settle();
+        }
+        time.after(HEARTBEAT, this::startHeartbeats);
     }
 
     /** Whether a broker has got an id, and has not told its address yet. */
@@ -194,6 +242,8 @@ final class NodeControllers {
         private final SimulatedDisk disk;
         private final SimulatedProcess process;
         private final Set<NodeHost> metWithData = new HashSet<>();
+        private final Map<Member, Long> silentSince = new HashMap<>();
+        private final Set<Member> outOfTouch = new HashSet<>();
         private Map<String, String> listed; // the addresses in the node's plan, by id
         private Map<String, String> voters = Map.of(); // the same in the log
         private RaftListener listener;
@@ -201,6 +251,7 @@ final class NodeControllers {
         private long term; // 0: it has no data
         private long index;
         private long lastCommitAt;
+        private CompletableFuture<Void> lastWrite = CompletableFuture.completedFuture(null);
         private boolean isLeading;
 
         Member(NodeHost host, String id, boolean mayFound) {
@@ -244,9 +295,60 @@ final class NodeControllers {
                     .toList();
         }
 
-        /** The members of its list that run, with itself. */
+        /** The members of its list that run and are in touch, with itself. */
         List<Member> reached() {
-            return among(members());
+            return among(members()).stream().filter(it -> !outOfTouch.contains(it)).toList();
+        }
+
+        private boolean hears(Member other) {
+            return other == this
+                    || (!process.isFrozen()
+                            && !other.process.isFrozen()
+                            && network.connects(host.name(), other.host.name()));
+        }
+
+        private long roundTripTo(Member other) {
+            return network.roundTripLateness(host.name(), other.host.name());
+        }
+
+        /** Returns whether it has lost or found the other. */
+        boolean probe(Member other) {
+            if (hears(other) && roundTripTo(other) < ELECTION_TIMEOUT) {
+                silentSince.remove(other);
+                return outOfTouch.remove(other);
+            }
+            long since = silentSince.computeIfAbsent(other, any -> time.now());
+            return time.now() - since >= ELECTION_TIMEOUT && outOfTouch.add(other);
+        }
+
+        void requireMajority() {
+            if (isLeading && !isMajority(reached().size())) {
+                stepDown();
+            }
+        }
+
+        private void stepDown() {
+            log.info("controller {} steps down", host);
+            isLeading = false;
+            process.run(listener::leaderChanged);
+        }
+
+        private boolean canVote() {
+            return !process.isFrozen() && host.pace().nanos() < ELECTION_TIMEOUT;
+        }
+
+        @Override
+        public void handOver() {
+            if (isLeading) {
+                reached().stream()
+                        .filter(it -> it != this && hears(it) && it.canVote())
+                        .findFirst()
+                        .ifPresent(
+                                next -> {
+                                    stepDown();
+                                    next.lead();
+                                });
+            }
         }
 
         boolean isMajority(long count) {
@@ -263,7 +365,7 @@ final class NodeControllers {
         boolean wins() {
             List<Member> reached = reached();
             long empty = reached.stream().filter(it -> it.term == 0).count();
-            if (!reached.contains(this)) {
+            if (!reached.contains(this) || !canVote()) {
                 return false;
             }
             if (term == 0) {
@@ -274,6 +376,7 @@ final class NodeControllers {
                     || isMajority(
                             reached.stream()
                                     .filter(it -> it.term > 0 && it.leader().isEmpty())
+                                    .filter(Member::canVote)
                                     .filter(it -> OLDEST_FIRST.compare(it, this) <= 0)
                                     .count());
         }
@@ -336,7 +439,7 @@ final class NodeControllers {
         public CompletableFuture<Answer> submit(Command command) {
             lastCommitAt =
                     Math.max(lastCommitAt, time.now() + time.upTo(20 * Timeline.MILLISECOND));
-            return asLeader(lastCommitAt - time.now(), () -> commit(command));
+            return asLeader(lastCommitAt - time.now(), true, () -> commit(command));
         }
 
         private Answer commit(Command command) {
@@ -360,20 +463,15 @@ final class NodeControllers {
 
         @Override
         public CompletableFuture<ControllerState> confirmedState() {
-            return asLeader(time.upTo(20 * Timeline.MILLISECOND), () -> state);
+            return asLeader(time.upTo(20 * Timeline.MILLISECOND), false, () -> state);
         }
 
-        private <T> CompletableFuture<T> asLeader(long afterNanos, Supplier<T> work) {
+        private <T> CompletableFuture<T> asLeader(
+                long afterNanos, boolean writes, Supplier<T> work) {
             var due = new CompletableFuture<Void>();
             long askedInTerm = isLeading() ? term : -1;
-            time.after(
-                    afterNanos,
-                    () -> {
-                        if (process.isAlive()) {
-                            time.setActor(host.name());
-                            due.complete(null);
-                        }
-                    });
+            var round = new Round(askedInTerm, writes, due);
+            time.after(afterNanos, round::check);
             return due.thenApply(
                     any -> {
                         if (!isLeading() || term != askedInTerm) {
@@ -382,6 +480,55 @@ final class NodeControllers {
                         }
                         return work.get();
                     });
+        }
+
+        /** A commit, or a proof of leading, on its way to a majority. */
+        private final class Round {
+            private final long askedAt = time.now();
+            private final long askedInTerm;
+            private final boolean writes;
+            private final CompletableFuture<Void> earlierWrite = lastWrite;
+            private final CompletableFuture<Void> over;
+            private final Map<Member, Long> roundTrips = new HashMap<>();
+
+            Round(long askedInTerm, boolean writes, CompletableFuture<Void> over) {
+                this.askedInTerm = askedInTerm;
+                this.writes = writes;
+                this.over = over;
+                if (writes) {
+                    lastWrite = over;
+                }
+            }
+
+            private boolean hasAnswered(Member member) {
+                long needed =
+                        roundTrips.computeIfAbsent(member, Member.this::roundTripTo)
+                                + (writes ? member.host.pace().nanos() : 0);
+                return hears(member) && time.now() - askedAt >= needed;
+            }
+
+            void check() {
+                if (!process.isAlive()) {
+                    return;
+                }
+                time.setActor(host.name());
+                boolean isDeposed = !isLeading || term != askedInTerm;
+                boolean hasMajority =
+                        isMajority(reached().stream().filter(this::hasAnswered).count());
+                boolean isFlushed = hasAnswered(Member.this);
+                boolean isDecided = hasMajority && isFlushed && (!writes || earlierWrite.isDone());
+                if (!process.isFrozen() && (isDeposed || isDecided)) {
+                    over.complete(null);
+                    return;
+                }
+                if (!isDeposed
+                        && hasMajority
+                        && !isFlushed
+                        && time.now() - askedAt > FLUSH_PATIENCE + ELECTION_TIMEOUT) {
+                    stepDown();
+                }
+                time.after(10 * Timeline.MILLISECOND, this::check);
+            }
         }
 
         @Override
@@ -418,7 +565,7 @@ final class NodeControllers {
 
         @Override
         public CompletableFuture<Void> setMembers(Map<String, String> byId) {
-            return asLeader(time.upTo(200 * Timeline.MILLISECOND), () -> change(byId));
+            return asLeader(time.upTo(200 * Timeline.MILLISECOND), true, () -> change(byId));
         }
 
         private Void change(Map<String, String> next) {

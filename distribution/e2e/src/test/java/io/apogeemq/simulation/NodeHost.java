@@ -80,6 +80,7 @@ final class NodeHost implements Founding.Servers {
     private final Timeline time;
     private final Path folder;
     private final int generation;
+    private final DiskPace pace;
     private final Map<String, Set<String>> leaving = new TreeMap<>(); // messages, by set
     private NodeSettings written;
     private Plan copied; // in the administrator's copy of the folder
@@ -99,6 +100,7 @@ final class NodeHost implements Founding.Servers {
     NodeHost(NodeCluster cluster, String name, Plan plan) {
         this.cluster = cluster;
         this.time = cluster.time;
+        this.pace = new DiskPace(time);
         this.generation = plan.generation(name);
         this.folder = cluster.folder.resolve(name + '-' + plan.version() + '-' + generation);
         List<String> nodes = (plan.leaving().contains(name) ? plan.now() : plan.goal()).nodes();
@@ -240,6 +242,18 @@ final class NodeHost implements Founding.Servers {
         return isMounted ? List.of(volume) : List.of(volume, root);
     }
 
+    DiskPace pace() {
+        return pace;
+    }
+
+    /** Stops all its threads for a while. */
+    void freeze(long nanos) {
+        if (isRunning()) {
+            process.freeze(nanos);
+            cluster.controllers.freeze(this, nanos);
+        }
+    }
+
     boolean isMounted() {
         return isMounted;
     }
@@ -272,6 +286,7 @@ final class NodeHost implements Founding.Servers {
         hasEnded = false;
         disk().stopWritingBack();
         root.stopWritingBack();
+        pace.govern(disk(), started);
         unpackOwnFiles();
         cluster.possibleSets()
                 .forEach(set -> started.stall(set + "/member", time.upTo(2 * Timeline.SECOND)));

@@ -5,16 +5,20 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.store.crash.SimulatedDisk;
+import io.apogeemq.store.file.StoreLayout;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -79,12 +83,34 @@ final class NodeLedger {
         TopicRoute route = route();
         for (String set : cluster.sets()) {
             for (int i = 0; i < count && route.masterAddress(set).isPresent(); i++) {
-                String name = String.format(Locale.ROOT, "N%06d", ++sent);
-                client.send(route, new MessageQueue(TOPIC, set, 0), name, 0, Map.of())
-                        .ifPresent(it -> note(set, name, it.requireLong("queueOffset")));
+                send(client, route, set);
             }
         }
         return confirmed.size() - before;
+    }
+
+    /** Sends one message. Returns how many logs have it when it is confirmed, or nothing if it is not. */
+    Optional<Long> send(RoutedClient sender, TopicRoute route, String set) {
+        String name = String.format(Locale.ROOT, "N%06d", ++sent);
+        var receipt = sender.send(route, new MessageQueue(TOPIC, set, 0), name, 0, Map.of());
+        receipt.ifPresent(it -> note(set, name, it.requireLong("queueOffset")));
+        return receipt.map(it -> Long.parseLong(it.requireString("msgId").substring(16), 16))
+                .map(at -> logsWith(name, set, at));
+    }
+
+    private long logsWith(String name, String set, long physicalOffset) {
+        int inFile = (int) (physicalOffset % BrokerHost.LOG_FILE_BYTES);
+        Path file =
+                NodeHost.DATA
+                        .resolve(set)
+                        .resolve("commitlog")
+                        .resolve(StoreLayout.segmentName(physicalOffset - inFile));
+        return cluster.hosts.stream()
+                .map(NodeHost::disk)
+                .filter(it -> it.has(file))
+                .map(it -> it.bytesOf(file, inFile + RecordLayout.headerBytes(8, 8), name.length()))
+                .filter(it -> name.equals(new String(it, StandardCharsets.US_ASCII)))
+                .count();
     }
 
     private void note(String set, String name, long queueOffset) {

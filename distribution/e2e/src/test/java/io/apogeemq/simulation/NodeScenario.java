@@ -98,8 +98,7 @@ final class NodeScenario implements NodeControllers.Watch, NodeHost.Watch {
         play(new Timeline(seed == null ? 1 : seed), shape, seed != null, script);
     }
 
-    private static void play(
-            Timeline time, Shape shape, boolean isPrinted, Consumer<NodeScenario> script) {
+    static void play(Timeline time, Shape shape, boolean isPrinted, Consumer<NodeScenario> script) {
         SimulationLog output = new SimulationLog(time, isPrinted);
         try {
             new NodeScenario(time, shape).judge(script);

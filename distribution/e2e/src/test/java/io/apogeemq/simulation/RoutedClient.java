@@ -28,13 +28,20 @@ final class RoutedClient {
     static final long ROUTE_AGE = 2 * Timeline.SECOND;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final TopicRouteData NO_ROUTE = TopicRouteData.of(List.of(), List.of());
 
     private final Timeline time;
     private final Network network;
     private final SimulatedProcess process;
+    private final Duration timeout;
     private Caller client;
 
     RoutedClient(Timeline time, Network network, SimulatedProcess process) {
+        this(time, network, process, TIMEOUT);
+    }
+
+    RoutedClient(Timeline time, Network network, SimulatedProcess process, Duration timeout) {
+        this.timeout = timeout;
         this.time = time;
         this.network = network;
         this.process = process;
@@ -71,12 +78,14 @@ final class RoutedClient {
     }
 
     TopicRoute route(String nameServer, String topic) {
-        return TopicRoute.of(
-                topic,
-                call(nameServer, RequestCode.GET_ROUTEINFO_BY_TOPIC, out -> out.put("topic", topic))
-                        .filter(RoutedClient::isSuccess)
-                        .map(answer -> TopicRouteData.fromJson(answer.bodyBytes()))
-                        .orElse(TopicRouteData.of(List.of(), List.of())));
+        return askForRoute(nameServer, topic).orElseGet(() -> TopicRoute.of(topic, NO_ROUTE));
+    }
+
+    /** Empty if no answer comes. */
+    Optional<TopicRoute> askForRoute(String nameServer, String topic) {
+        return call(nameServer, RequestCode.GET_ROUTEINFO_BY_TOPIC, out -> out.put("topic", topic))
+                .map(it -> isSuccess(it) ? TopicRouteData.fromJson(it.bodyBytes()) : NO_ROUTE)
+                .map(it -> TopicRoute.of(topic, it));
     }
 
     static List<String> masters(TopicRoute route) {
@@ -93,7 +102,7 @@ final class RoutedClient {
 
     Optional<RemotingCommand> call(String address, RemotingCommand request) {
         return process.await(
-                client.call(address, request, TIMEOUT)
+                client.call(address, request, timeout)
                         .handle((answer, failure) -> Optional.ofNullable(answer)));
     }
 

@@ -51,8 +51,9 @@ final class SimulatedConnection implements Connection {
         this.socket = socket;
         this.process = socket.process();
         use(processors, listener);
-        this.ioThread = process.scheduler("io");
-        socket.inbox().onChange(() -> process.run(this::read));
+        SimulatedThread thread = process.nextIoThread();
+        this.ioThread = new SimulatedExecutor(process, () -> thread);
+        socket.inbox().onChange(() -> process.after(0, thread, this::read));
     }
 
     void use(ProcessorTable newProcessors, ConnectionListener newListener) {

@@ -17,23 +17,26 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Runs tasks in a simulated process; those without a delay begin in their order. */
 final class SimulatedExecutor extends AbstractExecutorService
         implements ScheduledExecutorService, Workers {
     private final SimulatedProcess process;
+    private final Supplier<SimulatedThread> thread;
     private final Deque<Runnable> queued = new ArrayDeque<>();
     private boolean isShutdown;
 
-    SimulatedExecutor(SimulatedProcess process) {
+    SimulatedExecutor(SimulatedProcess process, Supplier<SimulatedThread> thread) {
         this.process = process;
+        this.thread = thread;
     }
 
     @Override
     public boolean tryExecute(Runnable task) {
         if (!isShutdown) {
             queued.add(task);
-            process.run(this::runNext);
+            process.after(0, thread.get(), this::runNext);
         }
         return !isShutdown;
     }
@@ -86,7 +89,7 @@ final class SimulatedExecutor extends AbstractExecutorService
 
         Timed<V> plan(long nanos) {
             dueNanos = process.nanoTime() + nanos;
-            process.after(nanos, this);
+            process.after(nanos, thread.get(), this);
             return this;
         }
 

@@ -34,6 +34,7 @@ final class SimulatedProcess implements Machine, Clock {
     private ProcessWatch watch; // null until a server asks
 
     private static final long START_MILLIS = 1_800_000_000_000L;
+    private static final int IO_THREADS = 4;
 
     private final Timeline time;
     private final Network network;
@@ -41,6 +42,9 @@ final class SimulatedProcess implements Machine, Clock {
     private final double clockRate;
     private final long nanoOrigin;
     private final Map<String, Long> stalledUntil = new HashMap<>(); // by thread
+    private final List<SimulatedThread> ioThreads = new ArrayList<>();
+    private int ioAssignments;
+    private SimulatedThread current; // null between its tasks
     private BooleanSupplier isStruck = () -> false;
     private long frozenUntil;
     private long clockErrorMillis;
@@ -77,6 +81,29 @@ final class SimulatedProcess implements Machine, Clock {
 
     void freeze(long nanos) {
         frozenUntil = time.now() + nanos;
+    }
+
+    boolean isFrozen() {
+        return time.now() < frozenUntil;
+    }
+
+    /** The current thread uses a slow disk. Only the log's flush holds no lock, and can wait on the spot. */
+    void waitFor(DiskPace disk) {
+        if (current != null && current.isFlush()) {
+            await(disk.operation());
+        } else if (current != null) {
+            current.block(disk);
+        }
+    }
+
+    /** Completes when the current thread has got as far as its task is now. */
+    CompletableFuture<Void> progress() {
+        return current == null ? CompletableFuture.completedFuture(null) : current.unblocked();
+    }
+
+    /** Whether the current thread has just waited for the disk, while its input has piled up. */
+    boolean isCatchingUp() {
+        return current != null && current.isCatchingUp();
     }
 
     void setClockError(Duration error) {
@@ -118,7 +145,12 @@ final class SimulatedProcess implements Machine, Clock {
 
     <T> T await(CompletableFuture<T> result) {
         if (!result.isDone()) {
-            time.suspend(resume -> result.whenComplete((value, failure) -> run(resume)));
+            SimulatedThread waiting = current;
+            SimulatedThread thread = waiting == null ? newThread("") : waiting;
+            current = null;
+            time.suspend(
+                    resume -> result.whenComplete((value, failure) -> after(0, thread, resume)));
+            current = waiting;
         }
         return result.join();
     }
@@ -137,27 +169,53 @@ final class SimulatedProcess implements Machine, Clock {
 
     // ---- threads
 
+    SimulatedThread newThread(String name) {
+        return new SimulatedThread(time, name);
+    }
+
+    /** Connections get the io threads in turn. */
+    SimulatedThread nextIoThread() {
+        if (ioThreads.size() < IO_THREADS) {
+            ioThreads.add(newThread("io"));
+        }
+        return ioThreads.get(ioAssignments++ % IO_THREADS);
+    }
+
+    @Override
+    public long ioStallNanos() {
+        return ioThreads.stream().mapToLong(SimulatedThread::stallNanos).max().orElse(0);
+    }
+
     void run(Runnable task) {
         after(0, task);
     }
 
     /** Runs a task when this clock has advanced, and a little later, as threads do. */
     void after(long nanos, Runnable task) {
-        long lateness = 1000 + time.upTo(time.oneIn(100) ? 20 * Timeline.MILLISECOND : 200_000);
-        time.after((long) (nanos / clockRate) + lateness, () -> runNow(task));
+        after(nanos, newThread(""), task);
     }
 
-    private void runNow(Runnable task) {
-        if (time.now() < frozenUntil) {
-            after(frozenUntil - time.now(), task);
+    void after(long nanos, SimulatedThread thread, Runnable task) {
+        long lateness = 1000 + time.upTo(time.oneIn(100) ? 20 * Timeline.MILLISECOND : 200_000);
+        time.after((long) (nanos / clockRate) + lateness, () -> runNow(thread, task));
+    }
+
+    private void runNow(SimulatedThread thread, Runnable task) {
+        if (isFrozen()) {
+            after(frozenUntil - time.now(), thread, task);
+        } else if (!thread.unblocked().isDone()) {
+            thread.enqueue(() -> runNow(thread, task));
         } else if (isAlive()) {
             time.setActor(host);
+            current = thread;
             try {
                 task.run();
             } catch (PowerCut | RuntimeException e) {
                 if (isAlive()) {
                     throw e;
                 }
+            } finally {
+                current = null;
             }
         }
     }
@@ -188,16 +246,18 @@ final class SimulatedProcess implements Machine, Clock {
 
     @Override
     public Workers workers(String name, int threads, int queueCapacity) {
-        return new SimulatedExecutor(this);
+        return new SimulatedExecutor(this, () -> newThread(name));
     }
 
     @Override
     public ScheduledExecutorService scheduler(String name) {
-        return new SimulatedExecutor(this);
+        SimulatedThread thread = newThread(name);
+        return new SimulatedExecutor(this, () -> thread);
     }
 
     private final class SimulatedLoop implements Loop {
         private final String name;
+        private final SimulatedThread thread;
         private final Turn turn;
         private final Consumer<Throwable> onFailure;
         private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -208,6 +268,7 @@ final class SimulatedProcess implements Machine, Clock {
 
         SimulatedLoop(String name, Turn turn, Consumer<Throwable> onFailure) {
             this.name = name;
+            this.thread = newThread(name);
             this.turn = turn;
             this.onFailure = onFailure;
         }
@@ -230,6 +291,7 @@ final class SimulatedProcess implements Machine, Clock {
             long plan = ++latestPlan;
             after(
                     Math.max(nanos, stalledUntil.getOrDefault(name, 0L) - time.now()),
+                    thread,
                     () -> {
                         if (plan == latestPlan && !isClosed) {
                             take();

@@ -96,6 +96,17 @@ final class Timeline {
         events.add(new Event(now + nanos, eventCount++, task));
     }
 
+    /** Completes after this time, and at once if that is 0. */
+    CompletableFuture<Void> delay(long nanos) {
+        var over = new CompletableFuture<Void>();
+        if (nanos == 0) {
+            over.complete(null);
+        } else {
+            after(nanos, () -> over.complete(null));
+        }
+        return over;
+    }
+
     /** Makes the current task wait. The argument gets what a later task runs, last, to resume it. */
     void suspend(Consumer<Runnable> withResume) {
         if (!outcome.isDone()) {

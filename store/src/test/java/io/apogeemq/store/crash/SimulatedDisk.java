@@ -80,6 +80,7 @@ public final class SimulatedDisk implements StoreFiles {
     private Predicate<Path> lostForces = path -> false;
     private Predicate<Path> lostDirectoryForces = path -> false;
     private Runnable duringForce = () -> {};
+    private Runnable duringWrite = () -> {};
 
     /** An empty disk. */
     public SimulatedDisk(long seed) {
@@ -139,6 +140,11 @@ public final class SimulatedDisk implements StoreFiles {
     /** Called within every force, after the bytes were picked: what others do meanwhile. */
     public void duringForce(Runnable action) {
         duringForce = action;
+    }
+
+    /** Called within every change of a file or a directory, except those through a map. */
+    public void duringWrite(Runnable action) {
+        duringWrite = action;
     }
 
     /** A broken disk: forces of these files do nothing. */
@@ -595,6 +601,7 @@ public final class SimulatedDisk implements StoreFiles {
         if (isCutNow()) {
             throw new PowerCut();
         }
+        duringWrite.run();
     }
 
     private boolean isCutNow() {
