@@ -44,6 +44,14 @@ groups:
           summary: The controllers of {{ $labels.group }} have no leader
           description: No failed master is replaced. A majority of the controllers must run and reach each other.
 
+      - alert: ApogeeNodeSick
+        expr: max by (job, group, sick_node) (apogee_controller_node_sick) == 1
+        for: 20s
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.sick_node }} or a link to it hangs or is slow
+          description: New messages have one copy fewer. Run mqadmin doctor, and check that node's disk, network and CPU.
+
       - alert: ApogeeRegistryNearlyFull
         expr: apogee_nameserver_registry_usage_ratio > 0.9
         for: 5m

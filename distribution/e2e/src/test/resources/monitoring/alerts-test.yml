@@ -62,6 +62,16 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: '{group="bad"}', value: 1}]
 
+  - name: ApogeeNodeSick
+    interval: 1m
+    input_series:
+      - {series: 'apogee_controller_node_sick{sick_node="bad",symptom="slow"}', values: 1x30}
+      - {series: 'apogee_controller_node_sick{sick_node="healed",symptom="hung"}', values: 1x5 stale}
+    promql_expr_test:
+      - expr: count by (sick_node) (ALERTS{alertname="ApogeeNodeSick", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{sick_node="bad"}', value: 1}]
+
   - name: ApogeeRegistryNearlyFull
     interval: 1m
     input_series:

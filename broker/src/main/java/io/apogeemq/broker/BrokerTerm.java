@@ -101,6 +101,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
      */
     record Node(ConfigValues settings, Optional<String> model) {}
 
+    private final FlowFeature flow;
     private final FeatureHost host;
     private final StateFeature state;
     private final Site site;
@@ -242,7 +243,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new LockFeature(core);
             delays = new DelayFeature(core, config.store(), config.timers(), config.send());
             var transactions = new TransactionFeature(core, delays);
-            var flow = new FlowFeature(core);
+            this.flow = new FlowFeature(core);
             var waiting = delays.timers().map(it -> new Needs(transactions.open(), it::count));
             new SendFeature(core, () -> config.send(), flow, waiting);
             var broadcasts = new BroadcastFeature(core);
@@ -387,6 +388,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
 
     boolean isConnectedToMaster() {
         return follower.follower().flatMap(Follower::connectedMaster).isPresent();
+    }
+
+    boolean sendsAwaitDisk() {
+        return flow.sendsAwaitDisk();
     }
 
     private Optional<String> masterAtThisSite() {

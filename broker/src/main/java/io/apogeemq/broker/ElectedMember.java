@@ -13,6 +13,7 @@ import io.apogeemq.broker.failover.RoleKeeper;
 import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.broker.failover.Stall;
 import io.apogeemq.broker.failover.StartingMembers;
+import io.apogeemq.broker.failover.WriteStall;
 import io.apogeemq.broker.relay.Relay;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.common.concurrent.FailingTasks;
@@ -42,6 +43,9 @@ final class ElectedMember implements RoleKeeper.Broker {
     private final RoleKeeper keeper;
     private final Relay relay;
     private final StartingMembers starting;
+    private final boolean isSyncFlush;
+    private final Duration flushLimit;
+    private final WriteStall writeStall;
     private final Stall flushing;
     private final Stall changing;
     private volatile boolean hasServed;
@@ -57,11 +61,11 @@ final class ElectedMember implements RoleKeeper.Broker {
         this.store = store;
         FailoverConfig failover = config.failover().orElseThrow();
         FlushConfig flush = config.store().flush();
-        this.flushing =
-                new Stall(
-                        flush.isSync() ? SYNC_FLUSH_STALL : OTHER_STALL.plus(flush.interval()),
-                        machine.clock());
-        this.changing = new Stall(OTHER_STALL, machine.clock());
+        this.isSyncFlush = flush.isSync();
+        this.flushLimit = isSyncFlush ? SYNC_FLUSH_STALL : OTHER_STALL.plus(flush.interval());
+        this.writeStall = new WriteStall(machine);
+        this.flushing = new Stall(machine.clock());
+        this.changing = new Stall(machine.clock());
         this.epochs = new LogEpochs(files, config.store().rootDir());
         this.starting = new StartingMembers(config.identity(), failover, files, machine);
         this.keeper = new RoleKeeper(config.identity(), failover, this, seat, files, machine);
@@ -165,18 +169,27 @@ final class ElectedMember implements RoleKeeper.Broker {
     public Condition condition() {
         Phase phase = broker.phase();
         LogOffsets at = store.get().offsets();
-        boolean flushHangs = flushing.isOverLimit(at.flushed() < at.max(), at.flushed());
-        boolean changeHangs =
-                changing.isOverLimit(
+        Duration ofFlush = flushing.lasts(at.flushed() < at.max(), at.flushed());
+        Duration ofChange =
+                changing.lasts(
                         phase == Phase.CHANGING,
                         at.flushed() + at.dispatched() + store.repairAttempts());
-        if (phase == Phase.FAILED || store.isBroken() || flushHangs || changeHangs) {
+        boolean hangs = ofFlush.compareTo(flushLimit) > 0 || ofChange.compareTo(OTHER_STALL) > 0;
+        if (phase == Phase.FAILED || store.isBroken() || hangs) {
             return Condition.LEAVING;
         }
         if (store.isOutdated()) {
             return Condition.OUTDATED;
         }
         return store.isIncomplete() ? Condition.RECOVERING : Condition.READY;
+    }
+
+    @Override
+    public Duration writeStall() {
+        boolean isFlushAwaited =
+                isSyncFlush || broker.term().filter(BrokerTerm::sendsAwaitDisk).isPresent();
+        // A write that has failed stays unwritten, but does not hang.
+        return store.isBroken() ? Duration.ZERO : writeStall.measure(store.get(), isFlushAwaited);
     }
 
     @Override

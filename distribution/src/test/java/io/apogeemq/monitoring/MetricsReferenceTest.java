@@ -17,6 +17,7 @@ import io.apogeemq.namesrv.metrics.NamesrvMetrics;
 import io.apogeemq.namesrv.route.RegistryLimits;
 import io.apogeemq.namesrv.route.RegistryStatus;
 import io.apogeemq.namesrv.route.RegistryStatus.BrokerName;
+import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.protocol.inspect.PlanProgress;
 import io.apogeemq.remoting.server.RequestTimes.Result;
 import io.apogeemq.remoting.server.RequestTimes.Row;
@@ -118,8 +119,11 @@ class MetricsReferenceTest {
         var peers = new TreeMap<>(Map.of("n0", "127.0.0.1:9878"));
         var raft = new RaftConfig("group", "n0", peers, folder, RaftConfig.Start.LISTED);
         var set = new Group("cluster", "set", 1, true, 1, 1, new Outcomes(1, 0));
+        var sick = new SickNode("mq1", SickNode.Symptom.SLOW, List.of(), true);
         ControllerMetrics.collect(
-                new ControllerStatus(raft, true, true, 1, List.of(set), REQUESTS), Map.of(), out);
+                new ControllerStatus(raft, true, true, 1, List.of(set), List.of(sick), REQUESTS),
+                Map.of(),
+                out);
     }
 
     private static MetricSource node() {

@@ -53,11 +53,14 @@ final class InSyncNegotiation {
         return hasUncleanRival;
     }
 
-    /** @param isOfHeartbeat no other answer names the absent members */
+    /** @param isOfHeartbeat no other answer names the absent and the sick members */
     void update(Slaves slaves, ControllerAnswer now, boolean isOfHeartbeat) throws IOException {
         boolean isDecided = undecidedAt != now.inSync().syncStateSetEpoch();
         if (isDecided) {
             slaves.grant(now.slaves());
+        }
+        if (isOfHeartbeat) {
+            slaves.avoid(now.header().sick());
         }
         Set<Long> wanted = new TreeSet<>(slaves.propose());
         if (isInherited) {

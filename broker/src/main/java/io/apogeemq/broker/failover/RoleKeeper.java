@@ -100,6 +100,9 @@ public final class RoleKeeper implements AutoCloseable {
         /** Whether it can lead. */
         Condition condition();
 
+        /** For how long a write that a send waits for has made no progress. */
+        Duration writeStall();
+
         /** Whether it has the disk space to lead. */
         DiskRoom room();
 
@@ -366,6 +369,10 @@ public final class RoleKeeper implements AutoCloseable {
             movesAsPlanned = true;
         }
         if (now.master().masterBrokerId() != id) {
+            if (answered.isPresent()
+                    && !now.header().absent().contains(now.master().masterBrokerId())) {
+                stop.noteMaster();
+            }
             follow(now.master(), isLeaving);
         } else if (answered.isPresent()) {
             leadWithLease(now, sent + config.leaseNanos());
@@ -394,7 +401,9 @@ public final class RoleKeeper implements AutoCloseable {
                 isPreferred,
                 hasResignedFrom(broker.epoch()),
                 testimony.isPresent() ? broker.standing() : Standing.ELSEWHERE,
-                broker.origin());
+                broker.origin(),
+                broker.slaves(leadingEpoch()).map(Slaves::slow).orElse(Set.of()),
+                broker.writeStall().toMillis());
     }
 
     private void follow(MasterHeader named, boolean isLeaving) {
@@ -478,7 +487,10 @@ public final class RoleKeeper implements AutoCloseable {
                 resign("this broker stops");
             }
         } else if (now.header().mustYield()) {
-            resign("an operator has named another master");
+            resign(
+                    now.header().sick().contains(id)
+                            ? "this node is too slow for the others"
+                            : "an operator has named another master");
         } else if (!now.header().canReturn()) {
             leadReturn.interrupt();
         } else if (leadReturn.tryBegin(

@@ -10,6 +10,12 @@ public interface Slaves {
     /** Those of the last proposal that do not follow, and are in it only to stay electable. */
     Set<Long> eligible();
 
+    /** Those that are out of sync because they keep being late. */
+    Set<Long> slow();
+
+    /** These are on sick nodes. They stay out of sync while there are enough others. */
+    void avoid(Set<Long> ids);
+
     /** These are in sync, and the controller can no longer grant an earlier proposal. */
     void grant(Set<Long> inSync);
 }

@@ -5,25 +5,25 @@ import java.time.Duration;
 
 /** Notices work that makes no progress, as on a disk that hangs. Threads: confined to one. */
 public final class Stall {
-    private final Duration limit;
+
     private final Clock clock;
     private boolean wasPending;
     private long progress;
     private long sinceNanos;
 
-    public Stall(Duration limit, Clock clock) {
-        this.limit = limit;
+    public Stall(Clock clock) {
+
         this.clock = clock;
     }
 
-    /** Whether work has been pending, with the same progress, in all calls within the limit. */
-    public boolean isOverLimit(boolean isPending, long progressNow) {
+    /** For how long work has been pending, with the same progress, in all calls. */
+    public Duration lasts(boolean isPending, long progressNow) {
         long now = clock.nanoTime();
         if (!isPending || !wasPending || progressNow != progress) {
             sinceNanos = now;
         }
         wasPending = isPending;
         progress = progressNow;
-        return now - sinceNanos > limit.toNanos();
+        return Duration.ofNanos(now - sinceNanos);
     }
 }

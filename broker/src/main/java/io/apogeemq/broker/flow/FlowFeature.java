@@ -32,6 +32,7 @@ public final class FlowFeature {
     private final ReadQuotas reads;
     private final WaitingSends waiting =
             new WaitingSends(Math.min(MAX_WAITING_BYTES, KeptRequest.budgetBytes()));
+    private volatile BooleanSupplier awaitsDisk = () -> false;
     private volatile long maxWaitNanos; // written by: admin
 
     public FlowFeature(Core core) {
@@ -88,6 +89,7 @@ public final class FlowFeature {
                         () -> maxWaitNanos,
                         host.clock());
         var admission = new SendAdmission(shared, gates);
+        awaitsDisk = room::isDiskBehind;
         configure(room);
         host.live().onChange(() -> configure(room));
         host.onDisconnect(admission::connectionClosed);
@@ -101,6 +103,11 @@ public final class FlowFeature {
     /** Number of sends that wait. */
     public int waitingSends() {
         return waiting.count();
+    }
+
+    /** Whether so much of the log is unflushed that sends have to wait. */
+    public boolean sendsAwaitDisk() {
+        return awaitsDisk.getAsBoolean();
     }
 
     public ReadQuotas reads() {

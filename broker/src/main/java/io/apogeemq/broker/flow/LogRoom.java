@@ -83,9 +83,13 @@ final class LogRoom {
 
     /** Why there is no room, for producers. */
     String shortage() {
-        return unconfirmedBytes() >= window.bytes() && unflushedBytes() < maxUnflushedBytes
+        return unconfirmedBytes() >= window.bytes() && !isDiskBehind()
                 ? "flushing or the slaves are too slow"
                 : "the disk is too slow";
+    }
+
+    boolean isDiskBehind() {
+        return unflushedBytes() >= maxUnflushedBytes;
     }
 
     long unflushedBytes() {

@@ -41,6 +41,8 @@ import org.slf4j.LoggerFactory;
  * might be elected. Below the minimum of copies it takes no messages anyway, so it does not ask: the
  * last ones to leave stay <em>eligible</em>, and nothing is confirmed without them.
  *
+ * <p>An elected master keeps a {@linkplain SlowSlaves slow} replica out while it has enough others. That one goes on copying.
+ *
  * <p>Threads: the reports of a replica come from one thread at a time, usually an io thread; {@code lock} guards who is a member, and the
  * limit that the store gets. The store confirms without the lock, because that completes responses.
  */
@@ -62,6 +64,8 @@ final class InSyncSet implements Replicas, Slaves {
 
     private final AtomicLong neededEnd = new AtomicLong(); // see mustConfirm
     private volatile Set<Long> eligible = Set.of(); // written by: heartbeat
+    private final SlowSlaves slow; // guarded by lock
+    private Set<Long> sick = Set.of(); // ids that the controller names; guarded by lock
     private boolean isClosed; // guarded by lock
 
     // written under lock
@@ -74,12 +78,13 @@ final class InSyncSet implements Replicas, Slaves {
     private record Lost(String address, long sinceNanos) {}
 
     /** One connected replica. */
-    final class Replica {
+    final class Replica implements SlowSlaves.Progress {
         private final long id;
         private final String address; // for clients; of RocketMQ's slaves that of the connection
         private volatile long end; // it has persisted everything below
         private volatile boolean isMember; // whether it may count as in sync
         private volatile boolean isInSync; // written under lock
+        private volatile boolean isKeptOut; // written under lock
         private boolean canLead; // guarded by lock
         private long joinedAt; // end of the master's log then; guarded by lock
         private volatile long keptUpNanos; // when it last had all that the master had
@@ -100,11 +105,18 @@ final class InSyncSet implements Replicas, Slaves {
             this.keptUpNanos = goalNanos - config.maxLag().toNanos();
         }
 
-        long end() {
+        @Override
+        public long heardNanos() {
+            return heardNanos;
+        }
+
+        @Override
+        public long end() {
             return end;
         }
 
-        boolean isInSync() {
+        @Override
+        public boolean isInSync() {
             return isInSync;
         }
 
@@ -137,7 +149,7 @@ final class InSyncSet implements Replicas, Slaves {
                 goal = written;
                 goalNanos = now;
             }
-            if (!isInSync && isMember && !isClosingIn && keepsUp(now, written)) {
+            if (!isInSync && isMember && !isClosingIn && !isKeptOut && keepsUp(now, written)) {
                 change(this, true, "it has caught up");
             }
             if (progress(this)) {
@@ -171,6 +183,7 @@ final class InSyncSet implements Replicas, Slaves {
         this.store = store;
         this.hasEnded = hasEnded;
         this.clock = clock;
+        this.slow = new SlowSlaves(clock);
         this.lastChange = new LastChange(clock, "became the master: " + leadership.reason());
 
         grant(leadership.others());
@@ -195,6 +208,9 @@ final class InSyncSet implements Replicas, Slaves {
                     all.add(added);
                     replicas = List.copyOf(all);
                     noteLost(added);
+                    if (leadership.isElected() && id != Standbys.ID) {
+                        slow.connected(id, added);
+                    }
                 });
         return added;
     }
@@ -203,7 +219,7 @@ final class InSyncSet implements Replicas, Slaves {
     void remove(Replica replica, String why) {
         if (replica.isCurrent()) {
             update(() -> noteLost(replica));
-            change(replica, false, why);
+            drop(replica, why);
             update(() -> replicas = replicas.stream().filter(other -> other != replica).toList());
         }
     }
@@ -220,9 +236,44 @@ final class InSyncSet implements Replicas, Slaves {
         long written = store.offsets().max();
         for (Replica replica : replicas) {
             if (replica.isInSync && !replica.keepsUp(now, written)) {
-                change(replica, false, "it is " + (written - replica.end) + " bytes behind");
+                drop(replica, "it is " + (written - replica.end) + " bytes behind");
             }
         }
+    }
+
+    /** A slow replica takes the place at once, if sends would be refused until its next report. */
+    private void drop(Replica replica, String why) {
+        List<Replica> spares = replicas.stream().filter(it -> it.isKeptOut).toList();
+        change(replica, false, why);
+        for (Replica spare : spares) {
+            if (spare != replica
+                    && !spare.isKeptOut
+                    && spare.keepsUp(clock.nanoTime(), store.offsets().max())) {
+                change(spare, true, "the set needs it");
+            }
+        }
+    }
+
+    /** Notes who is late. To be called at {@link SlowSlaves#CHECK_INTERVAL} while the log grows. */
+    void checkSpeed() {
+        update(() -> slow.check(store.offsets().max(), neededSlaves()));
+        dropSlow();
+    }
+
+    private void dropSlow() {
+        for (Replica replica : replicas) {
+            if (replica.isKeptOut && replica.isInSync) {
+                change(replica, false, "it is too slow, or its node is sick");
+            }
+        }
+    }
+
+    private int neededSlaves() {
+        return Math.max(1, config.minCopies() - 1);
+    }
+
+    private boolean isSuspect(Replica replica) {
+        return slow.isSlow(replica.id) || sick.contains(replica.id);
     }
 
     private void change(Replica replica, boolean isInSync, String why) {
@@ -271,9 +322,14 @@ final class InSyncSet implements Replicas, Slaves {
         store.confirm();
     }
 
-    /** Call with the lock. */
+    /** Also decides who is kept out. Call with the lock. */
     private void countInSync() {
         inSync = (int) replicas.stream().filter(Replica::isInSync).count();
+        long sound =
+                replicas.stream()
+                        .filter(it -> it.canLead && granted.contains(it.id) && !isSuspect(it))
+                        .count();
+        replicas.forEach(it -> it.isKeptOut = sound >= neededSlaves() && isSuspect(it));
     }
 
     /** Passes on that a replica has more of the log; returns whether it can lead from now on. Hot. */
@@ -357,6 +413,22 @@ final class InSyncSet implements Replicas, Slaves {
     @Override
     public Set<Long> eligible() {
         return eligible;
+    }
+
+    @Override
+    public Set<Long> slow() {
+        lock.lock();
+        try {
+            return slow.confirmed();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void avoid(Set<Long> ids) {
+        update(() -> sick = ids);
+        dropSlow();
     }
 
     @Override

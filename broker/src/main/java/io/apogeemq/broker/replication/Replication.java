@@ -51,7 +51,7 @@ public final class Replication implements AutoCloseable {
     private static final int MAX_CONNECTIONS = 32;
     private static final Duration ACCEPT_RETRY = Duration.ofSeconds(1);
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(100);
-    private static final Duration BUSY_CHECK = Duration.ofMillis(100);
+
     private static final long MASTER_ID = 0;
     private static final long MAX_VERIFIED_BYTES = 16 << 20;
 
@@ -243,11 +243,14 @@ public final class Replication implements AutoCloseable {
         if (isBusy) {
             inSync.expire();
         }
+        if (epoch > 0) {
+            inSync.checkSpeed();
+        }
         isBusy = (epoch > 0 || !connections.isEmpty()) && !becomesQuiet();
         if (epoch > 0 && !store.hasUnconfirmedTail()) { // an elected master acknowledges alone, too
             store.replicaLog().knownConfirmed().advance(store.confirmed().value());
         }
-        return isBusy ? Math.min(wait, BUSY_CHECK.toNanos()) : wait;
+        return isBusy ? Math.min(wait, SlowSlaves.CHECK_INTERVAL.toNanos()) : wait;
     }
 
     /** Whether only silence can change anything until the log grows. */

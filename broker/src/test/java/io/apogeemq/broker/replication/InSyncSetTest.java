@@ -242,6 +242,43 @@ class InSyncSetTest {
     }
 
     @Test
+    void aSlowReplicaStaysOutUntilTheSetNeedsIt() {
+        InSyncSet set = elected(Set.of(1L, 2L));
+        InSyncSet.Replica fast = joined(set, 1);
+        InSyncSet.Replica slow = joined(set, 2);
+        for (int check = 0; check < 50; check++) {
+            fast.reported(append());
+            clock.advance(SlowSlaves.CHECK_INTERVAL);
+            set.checkSpeed();
+        }
+        assertFalse(set.have(fast.end()), "it can be elected until the controller agrees");
+
+        slow.reported(fast.end());
+        assertEquals(Set.of(1L), set.propose());
+        assertEquals(Set.of(2L), set.slow());
+
+        set.remove(fast, "closed");
+        assertTrue(slow.isInSync());
+        assertEquals(Set.of(), set.slow());
+    }
+
+    @Test
+    void aReplicaOnASickNodeLeavesOnlyIfAnotherIsInSync() {
+        InSyncSet set = elected(Set.of(1L, 2L));
+        set.avoid(Set.of(2L));
+        InSyncSet.Replica sick = joined(set, 2);
+        joined(set, 1);
+
+        set.avoid(Set.of(2L));
+        sick.reported(0);
+        assertEquals(Set.of(1L), set.propose());
+
+        set.avoid(Set.of());
+        sick.reported(0);
+        assertEquals(Set.of(1L, 2L), set.propose());
+    }
+
+    @Test
     void aReplicaIsWaitedForOnceItIsProposed() {
         InSyncSet set = elected(Set.of());
         InSyncSet.Replica replica = joined(set, 1);

@@ -75,6 +75,24 @@ class RestartTest {
     }
 
     @Test
+    void aFormerMasterStaysWhileTheControllerNamesALivingOne() {
+        play(
+                (cluster, master) -> {
+                    join(cluster, "one", cluster.brokers);
+                    master.stop(ScriptedCluster.FOR_GOOD);
+                    cluster.pass(2);
+                    List<String> others =
+                            cluster.brokers.stream().limit(2).map(BrokerHost::ip).toList();
+
+                    cluster.separate(master, others, 10 * Timeline.SECOND);
+                    cluster.pass(12);
+
+                    assertFalse(master.isDown());
+                    cluster.send(master, 1);
+                });
+    }
+
+    @Test
     void aStopIsQuickWhenTheOthersStopToo() {
         play(
                 (cluster, master) -> {

@@ -3,6 +3,9 @@ package io.apogeemq.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import org.junit.jupiter.api.Test;
 
 /** A master is not replaced for a silence that its controller has caused. */
@@ -57,6 +60,35 @@ class SlowControllersTest {
                         cluster.pass(3);
 
                         assertEquals(epoch, cluster.group().epoch(), millis + " ms");
+                    }
+                });
+    }
+
+    @Test
+    void anElectionThatIsAskedForDuringAStallReplacesNobody() {
+        ScriptedCluster.play(
+                Layout.Kind.ELECTED,
+                3,
+                cluster -> {
+                    int epoch = cluster.group().epoch();
+                    var header =
+                            new ElectMasterRequestHeader(
+                                    BrokerHost.CLUSTER, BrokerHost.NAME, 2, false);
+                    for (int round = 0; round < 5; round++) {
+                        // The heartbeats of the master are the last to be read.
+                        cluster.separate(
+                                cluster.brokers.get(0),
+                                ControllerGroup.HOSTS,
+                                1650 * Timeline.MILLISECOND);
+                        cluster.controllers.freezeLeader(1700 * Timeline.MILLISECOND);
+                        cluster.pass(1);
+                        cluster.call(
+                                cluster.controller(),
+                                RemotingCommand.request(
+                                        RequestCode.CONTROLLER_ELECT_MASTER, header));
+                        cluster.pass(3);
+
+                        assertEquals(epoch, cluster.group().epoch());
                     }
                 });
     }

@@ -24,7 +24,8 @@ import java.util.TreeSet;
 /**
  * The live members of a group at one moment, and the election that follows from the state of their
  * stores. An outdated store leads only if an operator names it. A member that is short of disk space
- * leaves the lead to one with room. A master that yields is replaced by the preferred member.
+ * leaves the lead to one with room. A master that yields is replaced by the preferred member. A member on a
+ * sick node leads only if no other can.
  *
  * <p>The command expresses that with the model's three conditions, so that controllers of different
  * releases decide it alike: LEAVING is never elected, RECOVERING only if nobody is READY.
@@ -37,15 +38,21 @@ final class Candidates {
 
     private final BrokerGroup group;
     private final List<LiveMember> live;
+    private final SickNodes.Members sick;
     private final Map<Long, Room> rooms = new HashMap<>();
     private final SortedSet<Long> outdated = new TreeSet<>();
     private final Set<Long> preferred = new HashSet<>(); // also those that are down
     private final Map<Long, Integer> yieldedEpochs = new HashMap<>();
     private final Set<Long> notFollowing = new HashSet<>();
 
-    Candidates(BrokerGroup group, Heartbeats heartbeats, long leadingSinceNanos) {
+    Candidates(
+            BrokerGroup group,
+            Heartbeats heartbeats,
+            List<LiveMember> live,
+            SickNodes.Members sick) {
         this.group = group;
-        this.live = heartbeats.forElection(group, leadingSinceNanos);
+        this.live = live;
+        this.sick = sick;
         live.forEach(member -> heartbeats.latest(group.name(), member.id()).ifPresent(this::note));
         for (long id : group.members().keySet()) {
             if (heartbeats.latest(group.name(), id).filter(it -> it.isPreferred()).isPresent()) {
@@ -85,7 +92,25 @@ final class Candidates {
     }
 
     private boolean canTakeOver(LiveMember member, Room needed) {
-        return isInSync(member, Condition.READY) && hasRoom(member.id(), needed);
+        return isSound(member) && hasRoom(member.id(), needed);
+    }
+
+    private boolean isSound(LiveMember member) {
+        return isInSync(member, Condition.READY) && !sick.ids().contains(member.id());
+    }
+
+    Set<Long> sick() {
+        return sick.ids();
+    }
+
+    /** Whether this member is on a sick node, and another could lead. Even one that is short of space serves better. */
+    boolean isTooSick(long id) {
+        return sick.ids().contains(id) && live.stream().anyMatch(this::isSound);
+    }
+
+    private boolean mustMasterGo() {
+        return mustHandOver(group.master())
+                || (isTooSick(group.master()) && (sick.isMasterOverdue() || hasMasterYielded()));
     }
 
     private boolean hasRoom(long id, Room needed) {
@@ -158,7 +183,7 @@ final class Candidates {
         return new ElectMaster(
                 group.name(),
                 BrokerGroup.NO_BROKER,
-                allowsUnclean && !mustHandOver(group.master()), // the set may shrink meanwhile
+                allowsUnclean && !mustMasterGo(), // the set may shrink meanwhile
                 live.stream().map(it -> it.with(condition(it))).toList(),
                 new TreeSet<>());
     }
@@ -200,7 +225,9 @@ final class Candidates {
         SortedSet<Long> absent = new TreeSet<>(group.inSync());
         for (LiveMember member : live) {
             boolean hasHandedOver =
-                    (group.reason() == ElectionReason.MASTER_LEFT && isShort(member.id()))
+                    (member.id() != group.master() && isTooSick(member.id()))
+                            || (group.reason() == ElectionReason.MASTER_LEFT
+                                    && isShort(member.id()))
                             || hasYielded(member.id(), group.epoch() - 1);
             if (member.condition() != Condition.LEAVING && !hasHandedOver) {
                 absent.remove(member.id());
@@ -215,13 +242,14 @@ final class Candidates {
             return isOutranked(member) ? Condition.RECOVERING : Condition.LEAVING;
         }
         if (id == group.master()) {
-            return mustHandOver(id) ? Condition.LEAVING : member.condition();
+            return mustMasterGo() ? Condition.LEAVING : member.condition();
         }
         if (isNewcomer(member)) {
             return Condition.RECOVERING;
         }
         boolean yields =
                 mustHandOver(id)
+                        || isTooSick(id)
                         || mustHandOver(group.master())
                                 && !hasRoom(id, neededAfter(group.master()));
         return yields && member.condition() == Condition.READY

@@ -66,6 +66,7 @@ final class ControllerMonitor {
                 raft.leaderId().isPresent(),
                 raft.members().size(),
                 raft.state().groups().values().stream().map(this::status).toList(),
+                elections.sickNodes(),
                 requests.rows());
     }
 

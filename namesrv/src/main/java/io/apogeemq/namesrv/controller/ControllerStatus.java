@@ -1,6 +1,7 @@
 package io.apogeemq.namesrv.controller;
 
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
+import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.server.RequestTimes;
 import java.util.List;
 
@@ -15,10 +16,12 @@ public record ControllerStatus(
         boolean knowsLeader,
         int members,
         List<Group> groups,
+        List<SickNode> sickNodes,
         List<RequestTimes.Row> requests) {
 
     public ControllerStatus {
         groups = List.copyOf(groups);
+        sickNodes = List.copyOf(sickNodes);
         requests = List.copyOf(requests);
     }
 

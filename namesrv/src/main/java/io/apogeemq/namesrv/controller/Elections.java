@@ -20,11 +20,13 @@ import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ApplyBrokerIdRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ChooseLogRequestHeader.Choice;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
+import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.controller.Undecided;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -50,10 +52,12 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     private static final long FOLLOWER_SCAN_NANOS = Duration.ofSeconds(2).toNanos();
     private static final Duration YIELD_TIMEOUT = Duration.ofMillis(1500);
     private static final Duration YIELD_STEP = Duration.ofMillis(20);
+    private static final Duration HAND_OVER_RETRY = Duration.ofSeconds(5);
 
     private final Consensus raft;
     private final Heartbeats heartbeats;
     private final Hearings hearings;
+    private final SickNodes sickNodes;
     private final RoleNotices notices;
     private final PortProbe probe;
     private final BooleanSupplier allowsUnclean;
@@ -74,6 +78,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
 
     private final Map<String, Outcomes> outcomes = new ConcurrentHashMap<>(); // by broker name
 
+    private volatile long readUntilNanos; // see turn; written by: controller
     private volatile boolean hasFailed; // written by: controller
     private volatile long leadingSinceNanos; // written by: Ratis' threads
 
@@ -81,6 +86,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     private boolean wasLeading;
     private boolean isCatchingUp;
     private long dueNanos;
+    private Deadline nextHandOver;
 
     Elections(
             Consensus raft,
@@ -91,11 +97,14 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         this.raft = raft;
         this.heartbeats = heartbeats;
         this.hearings = new Hearings(heartbeats, machine.clock());
+        this.sickNodes = new SickNodes(heartbeats, machine.clock());
         this.notices = notices;
         this.allowsUnclean = allowsUnclean;
         this.probe = new PortProbe(machine);
         this.clock = machine.clock();
         this.leadingSinceNanos = clock.nanoTime();
+        this.readUntilNanos = leadingSinceNanos;
+        this.nextHandOver = Deadline.after(Duration.ZERO, clock);
         this.loop = machine.loop("controller", this::turn, this::onFailure);
     }
 
@@ -115,6 +124,10 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
 
     Hearings hearings() {
         return hearings;
+    }
+
+    List<SickNode> sickNodes() {
+        return sickNodes.reports();
     }
 
     void start() {
@@ -155,7 +168,8 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
 
     /**
      * A late turn means that this process has stood still, so heartbeats may still wait to be read. One scan is
-     * put off for them, but never two in a row.
+     * put off for them, but never two in a row. Every election counts a master's silence only up to the last turn that was
+     * due, so a stall after it replaces nobody.
      */
     private long turn() {
         long now = clock.nanoTime();
@@ -167,6 +181,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
             return dueNanos - now;
         }
         isCatchingUp = false;
+        readUntilNanos = now - Math.max(0, now - dueNanos);
         long wait = scan();
         dueNanos = now + wait; // so a stall within the scan counts too
         return wait;
@@ -186,8 +201,12 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 hearings.retain(state);
                 withoutMaster.keySet().retainAll(state.groups().keySet());
                 outcomes.keySet().retainAll(state.groups().keySet());
+                sickNodes.update(state);
                 state.groups().values().forEach(this::replaceFailedMaster);
                 state.groups().values().forEach(this::removeFormerIds);
+                handOverIfSick();
+            } else {
+                sickNodes.forget();
             }
         } catch (RuntimeException e) { // one bad group must not stop the others for good
             log.error("cannot check the masters, trying again", e);
@@ -195,6 +214,18 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         // Ratis may announce a leader just before it reports that one as ready.
         boolean mayLead = wasLeading || clock.nanoTime() - leadingSinceNanos < FOLLOWER_SCAN_NANOS;
         return mayLead ? SCAN_NANOS : FOLLOWER_SCAN_NANOS;
+    }
+
+    /** Every heartbeat and election passes through the leader, so it should not be on the sick node. */
+    private void handOverIfSick() {
+        if (nextHandOver.hasPassed()
+                && raft.leaderId()
+                        .map(raft.members()::get)
+                        .filter(sickNodes::isOnlyOne)
+                        .isPresent()) {
+            raft.handOver();
+            nextHandOver = Deadline.after(HAND_OVER_RETRY, clock);
+        }
     }
 
     private void replaceFailedMaster(BrokerGroup group) {
@@ -257,6 +288,13 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                     "broker id "
                             + wanted
                             + " is short of disk space or lacks the key of passwords, and would hand over at once; mend that first");
+        }
+        if (candidates(group).isTooSick(wanted)) {
+            throw new RequestRefused(
+                    ResponseCode.CONTROLLER_ELECT_MASTER_FAILED,
+                    "broker id "
+                            + wanted
+                            + " is slow or hung, and would hand over at once; 'mqadmin doctor' says more");
         }
         if (verdict(group).isPresent()) {
             return chosen(group, hearing -> hearing.named(wanted));
@@ -384,7 +422,9 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 allowsUnclean.getAsBoolean() ? group.members().keySet() : Set.of(),
                 candidates.hasPreferred(),
                 candidates.returnsTo().isPresent(),
-                named.getOrDefault(group.name(), group.master()) != group.master());
+                named.getOrDefault(group.name(), group.master()) != group.master()
+                        || candidates.isTooSick(group.master()),
+                candidates.sick());
     }
 
     /** What tools learn about a group. */
@@ -394,7 +434,11 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     }
 
     private Candidates candidates(BrokerGroup group) {
-        return new Candidates(group, heartbeats, leadingSinceNanos);
+        return new Candidates(
+                group,
+                heartbeats,
+                heartbeats.forElection(group, leadingSinceNanos, readUntilNanos),
+                sickNodes.membersOf(group));
     }
 
     /** The election that follows from the record, unless the logs say otherwise. */

@@ -411,7 +411,7 @@ final class GroupProcessor {
                         group.flatMap(it -> elections.undecided(it, heartbeats.alive(it)))
                                 .ifPresent(it -> undecided.put(brokerName, it));
                     }
-                    reply.succeedWith(new SyncStateData(groups, undecided));
+                    reply.succeedWith(new SyncStateData(groups, undecided, elections.sickNodes()));
                 });
     }
 

@@ -194,14 +194,15 @@ final class Heartbeats {
      *
      * @param leadingSinceNanos when this controller became the leader. Before that another one may
      *     have heard from the master
+     * @param readUntilNanos heartbeats that came later may still wait in their sockets
      */
-    List<LiveMember> forElection(BrokerGroup group, long leadingSinceNanos) {
+    List<LiveMember> forElection(BrokerGroup group, long leadingSinceNanos, long readUntilNanos) {
         long now = clock.nanoTime();
         List<LiveMember> live = new ArrayList<>();
         for (long id : group.members().keySet()) {
             Heard heard = brokers.get(new Broker(group.name(), id));
             boolean hasReport = heard != null && heard.report() != null;
-            if (id == group.master() && !hasFailed(heard, now, leadingSinceNanos)) {
+            if (id == group.master() && !hasFailed(heard, readUntilNanos, leadingSinceNanos)) {
                 live.add(hasReport ? heard.report() : unheard(group));
             } else if (hasReport && heard.isConnected(now)) {
                 live.add(heard.report());

@@ -5,11 +5,13 @@ import io.apogeemq.namesrv.controller.ControllerStatus;
 import io.apogeemq.namesrv.controller.ControllerStatus.Group;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.namesrv.metrics.Families.Sample;
+import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
@@ -59,6 +61,19 @@ public final class ControllerMetrics {
         RequestMetrics.ofController(status.requests(), families);
         // A follower's state may be old, so only the leader reports it.
         decisions(status.isLeading() ? status.groups() : List.of(), families);
+        families.gauge(
+                "apogee_controller_node_sick",
+                "1 while a node hangs or is too slow for the others; absent otherwise.",
+                status.sickNodes().stream()
+                        .filter(any -> status.isLeading())
+                        .map(ControllerMetrics::sample)
+                        .toList());
+    }
+
+    private static Sample sample(SickNode node) {
+        String symptom =
+                node.isConfirmed() ? node.symptom().name().toLowerCase(Locale.ROOT) : "link";
+        return new Sample(Map.of("sick_node", node.name(), "symptom", symptom), 1);
     }
 
     private static void decisions(List<Group> groups, Families families) {

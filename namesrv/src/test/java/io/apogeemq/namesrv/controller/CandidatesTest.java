@@ -1,6 +1,7 @@
 package io.apogeemq.namesrv.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.namesrv.FakeConnection;
@@ -32,6 +33,7 @@ class CandidatesTest {
 
     private final ManualClock clock = new ManualClock();
     private final Heartbeats heartbeats = new Heartbeats(clock);
+    private SickNodes.Members sick = SickNodes.Members.NONE;
     private ControllerState state =
             ControllerState.read(WireJson.file(SNAPSHOT.getBytes(StandardCharsets.UTF_8)));
 
@@ -71,6 +73,36 @@ class CandidatesTest {
 
         report(3, 8, Condition.READY, Room.TIGHT);
         assertEquals(3, elect());
+    }
+
+    @Test
+    void aSickMasterHasTimeToYieldAndThenGivesWayEvenToAFullDisk() {
+        report(1, 9, Condition.READY, Room.AMPLE);
+        report(2, 9, Condition.READY, Room.STUCK);
+        sick = new SickNodes.Members(Set.of(1L), false);
+        assertEquals(1, elect());
+
+        sick = new SickNodes.Members(Set.of(1L), true);
+        assertEquals(2, elect());
+
+        sick = new SickNodes.Members(Set.of(1L), false);
+        assertEquals(2, elect());
+        assertTrue(candidates().absent().contains(1L));
+    }
+
+    @Test
+    void aSickMemberLeadsOnlyIfNoOtherCan() {
+        heartbeats.checkEnd("a", 1, () -> true);
+        sick = new SickNodes.Members(Set.of(2L), false);
+        report(2, 9, Condition.READY, Room.AMPLE);
+        report(3, 8, Condition.READY, Room.TIGHT);
+        assertEquals(3, elect());
+
+        report(3, 8, Condition.LEAVING, Room.TIGHT);
+        assertEquals(2, elect());
+
+        sick = new SickNodes.Members(Set.of(2L), true);
+        assertEquals(2, elect());
     }
 
     @Test
@@ -197,7 +229,11 @@ class CandidatesTest {
     }
 
     private Candidates candidates() {
-        return new Candidates(group(), heartbeats, clock.nanoTime());
+        return new Candidates(
+                group(),
+                heartbeats,
+                heartbeats.forElection(group(), clock.nanoTime(), clock.nanoTime()),
+                sick);
     }
 
     private BrokerGroup group() {

@@ -63,7 +63,9 @@ class HeartbeatsTest {
     }
 
     private List<Long> forElection(long since) {
-        return heartbeats.forElection(group, since).stream().map(LiveMember::id).toList();
+        return heartbeats.forElection(group, since, clock.nanoTime()).stream()
+                .map(LiveMember::id)
+                .toList();
     }
 
     @Test
@@ -82,6 +84,15 @@ class HeartbeatsTest {
     }
 
     @Test
+    void theSilenceOfAMasterDoesNotGrowWhileTheControllerStandsStill() {
+        heartbeat(1, one);
+        long beforeTheStall = clock.nanoTime();
+        clock.advance(LIMIT.multipliedBy(2));
+
+        assertEquals(1, heartbeats.forElection(group, leadingSince, beforeTheStall).size());
+    }
+
+    @Test
     void aNewLeaderCountsTheSilenceOfAMasterFromItsOwnBeginning() {
         heartbeat(1, one);
         clock.advance(LIMIT);
@@ -90,10 +101,10 @@ class HeartbeatsTest {
         assertEquals(List.of(), forElection(leadingSince));
 
         Heartbeats empty = new Heartbeats(clock);
-        assertEquals(1, empty.forElection(group, clock.nanoTime()).size());
+        assertEquals(1, empty.forElection(group, clock.nanoTime(), clock.nanoTime()).size());
         long since = clock.nanoTime();
         clock.advance(Heartbeats.DEFAULT_LIMIT);
-        assertEquals(0, empty.forElection(group, since).size());
+        assertEquals(0, empty.forElection(group, since, clock.nanoTime()).size());
     }
 
     @Test

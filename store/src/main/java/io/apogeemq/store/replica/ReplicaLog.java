@@ -86,6 +86,11 @@ public final class ReplicaLog {
         return commitLog.writtenOffset();
     }
 
+    /** Beyond {@link #writtenOffset} while records wait for their write. */
+    public long appendedOffset() {
+        return commitLog.appendedOffset();
+    }
+
     private Optional<MappedFile> leased(long physicalOffset) {
         return commitLog.files().find(physicalOffset).filter(MappedFile::tryLease);
     }

@@ -24,6 +24,8 @@ import java.util.stream.Collectors;
  * @param yields as master of its log's epoch, it has stopped taking messages so that the preferred
  *     member can lead
  * @param origin of a node's broker: where the first epoch of its log begins
+ * @param slow of a master: ids of members that are out of sync because they keep being late
+ * @param stallMillis for so long, a write that a send waits for has made no progress
  */
 public record ControllerHeartbeatRequestHeader(
         BrokerHeartbeatRequestHeader broker,
@@ -34,7 +36,9 @@ public record ControllerHeartbeatRequestHeader(
         boolean isPreferred,
         boolean yields,
         Standing standing,
-        long origin)
+        long origin,
+        Set<Long> slow,
+        long stallMillis)
         implements CommandHeader {
 
     private static final Pattern ID = Pattern.compile("-?[0-9]{1,19}");
@@ -78,6 +82,7 @@ public record ControllerHeartbeatRequestHeader(
         Objects.requireNonNull(condition, "condition");
         Objects.requireNonNull(room, "room");
         eligible = Set.copyOf(eligible);
+        slow = Set.copyOf(slow);
         origin = standing == Standing.ELSEWHERE ? 0 : origin; // only a node's broker sends one
     }
 
@@ -99,6 +104,8 @@ public record ControllerHeartbeatRequestHeader(
                 isPreferred,
                 yields,
                 Standing.ELSEWHERE,
+                0,
+                Set.of(),
                 0);
     }
 
@@ -122,7 +129,9 @@ public record ControllerHeartbeatRequestHeader(
                 in.booleanOr("preferred", false),
                 in.booleanOr("yields", false),
                 WireEnum.constantOr(in.stringOr("standing", ""), Standing.ELSEWHERE),
-                in.longOr("origin", 0));
+                in.longOr("origin", 0),
+                ids(in.stringOr("slow", "")),
+                in.longOr("stallMillis", 0));
     }
 
     private static Room room(String name) {
@@ -157,6 +166,10 @@ public record ControllerHeartbeatRequestHeader(
         putIds(out, "eligible", eligible);
         out.put("preferred", isPreferred ? "true" : null);
         out.put("yields", yields ? "true" : null);
+        putIds(out, "slow", slow);
+        if (stallMillis != 0) {
+            out.put("stallMillis", stallMillis);
+        }
         if (standing != Standing.ELSEWHERE) {
             out.put("standing", standing.name());
             out.put("origin", origin);

@@ -13,7 +13,8 @@ import java.util.Set;
  * @param uncleanCandidates members that the controller may elect even if they are not in sync
  * @param hasPreferred whether a member has the setting {@code preferredMaster}
  * @param canReturn whether that member would be elected if the master yielded now
- * @param mustYield whether an operator has named another master, who is elected when this one has yielded
+ * @param mustYield whether the master is sick, or an operator has named another. A successor is elected when it has yielded
+ * @param sick members on sick nodes
  */
 public record ControllerHeartbeatResponseHeader(
         MasterHeader master,
@@ -22,7 +23,8 @@ public record ControllerHeartbeatResponseHeader(
         Set<Long> uncleanCandidates,
         boolean hasPreferred,
         boolean canReturn,
-        boolean mustYield)
+        boolean mustYield,
+        Set<Long> sick)
         implements CommandHeader {
     public static ControllerHeartbeatResponseHeader read(HeaderFields in) {
         return new ControllerHeartbeatResponseHeader(
@@ -32,7 +34,8 @@ public record ControllerHeartbeatResponseHeader(
                 ControllerHeartbeatRequestHeader.ids(in.stringOr("uncleanCandidates", "")),
                 in.booleanOr("hasPreferred", false),
                 in.booleanOr("canReturn", false),
-                in.booleanOr("mustYield", false));
+                in.booleanOr("mustYield", false),
+                ControllerHeartbeatRequestHeader.ids(in.stringOr("sick", "")));
     }
 
     @Override
@@ -44,5 +47,6 @@ public record ControllerHeartbeatResponseHeader(
         out.put("hasPreferred", hasPreferred);
         out.put("canReturn", canReturn);
         out.put("mustYield", mustYield);
+        ControllerHeartbeatRequestHeader.putIds(out, "sick", sick);
     }
 }

@@ -1,0 +1,85 @@
+package io.apogeemq.broker.replication;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The checks of the last minute at which one slave was late. Consecutive ones form a <em>spell</em>.
+ *
+ * <p>It counts checks and not time, so a master that stands still blames nobody for that time.
+ *
+ * <p>Threads: its owner guards it.
+ */
+final class Lateness {
+    private static final long MEMORY_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long WINDOW_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** A single pause and the hiccups that follow it are over by then. */
+    static final long SETTLING_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private static final int SPELLS = 3;
+    private static final int LONG_SPELLS = 2;
+    private static final int LONG_CHECKS = 5;
+    private static final int UNBROKEN_CHECKS = 20;
+
+    /** Two slaves that are equally late seldom differ by this factor. */
+    private static final int MARGIN = 4;
+
+    /** @param inSpell its number in its spell, from 1 */
+    private record Check(long nanos, int inSpell) {}
+
+    private final Deque<Check> late = new ArrayDeque<>();
+    private int spell; // the length of the present one; 0: on time
+
+    void note(long now, boolean isLate) {
+        spell = isLate ? spell + 1 : 0;
+        if (isLate) {
+            late.add(new Check(now, spell));
+        }
+        while (!late.isEmpty() && now - late.element().nanos() > MEMORY_NANOS) {
+            late.remove();
+        }
+    }
+
+    boolean isLate() {
+        return spell > 0;
+    }
+
+    boolean isInLongSpell() {
+        return spell >= LONG_CHECKS;
+    }
+
+    /** Whether it has been late for 2 s, or within 10 s in three spells or in two of half a second. */
+    boolean isChronic(long now) {
+        if (!isLate() || spell >= UNBROKEN_CHECKS) {
+            return isLate();
+        }
+        List<Check> recent = since(now - WINDOW_NANOS).toList();
+        return now - recent.get(0).nanos() >= SETTLING_NANOS
+                && (spells(recent, 1) >= SPELLS || spells(recent, LONG_CHECKS) >= LONG_SPELLS);
+    }
+
+    /** The number of spells that have reached a length. The first may have begun before these checks. */
+    private static long spells(List<Check> checks, int length) {
+        return checks.stream().filter(it -> it.inSpell() == length).count()
+                + (checks.get(0).inSpell() > length ? 1 : 0);
+    }
+
+    /** Whether it was late far more often than another: in the last minute, or beyond doubt in the last 10 s. */
+    boolean exceeds(Lateness other, long now) {
+        long from = now - WINDOW_NANOS;
+        return late.size() >= MARGIN * other.late.size()
+                || countSince(from) >= UNBROKEN_CHECKS + MARGIN * other.countSince(from);
+    }
+
+    long countSince(long nanos) {
+        return since(nanos).count();
+    }
+
+    private Stream<Check> since(long nanos) {
+        return late.stream().filter(it -> it.nanos() - nanos >= 0);
+    }
+}

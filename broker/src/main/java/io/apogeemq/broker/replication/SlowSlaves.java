@@ -1,0 +1,148 @@
+package io.apogeemq.broker.replication;
+
+import io.apogeemq.common.concurrent.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds the slaves that keep delaying the sends of an elected master. A slave is <em>late</em> at a check if it lacks what
+ * the log had at the one before. It is <em>slow</em> if it keeps being late while enough others are not. So an overload of all
+ * makes nobody slow.
+ *
+ * <p>It stays slow until that has not happened for 10 s, and for twice as long after each relapse.
+ *
+ * <p>Threads: the lock of the {@link InSyncSet} guards it.
+ */
+final class SlowSlaves {
+    static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+    private static final long LEAST_INTERVAL_NANOS = CHECK_INTERVAL.toNanos() * 9 / 10;
+    private static final long PROBATION_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final int MAX_DOUBLINGS = 4;
+    private static final long FORGIVEN_NANOS = Duration.ofMinutes(15).toNanos();
+    private static final int CONFIRMING_CHECKS = 5;
+
+    /** A slave that returns after so long had an outage, which says nothing about its speed. */
+    private static final long OUTAGE_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** One connection of a slave. */
+    interface Progress {
+        long end();
+
+        boolean isInSync();
+
+        long heardNanos();
+    }
+
+    /** @param isConfirmed whether it has gone on being late since it became slow */
+    private record Probation(long sinceNanos, long lateNanos, int relapses, boolean isConfirmed) {
+        boolean lasts(long now) {
+            return now - lateNanos < PROBATION_NANOS << Math.min(relapses, MAX_DOUBLINGS);
+        }
+    }
+
+    /** Outlives the connections of its id, since a slave that stutters loses them. */
+    private static final class Slave {
+        private final Lateness lateness = new Lateness();
+        private Progress progress;
+        private Probation probation; // the latest; null: it was never slow
+
+        boolean isSlow(long now) {
+            return probation != null && probation.lasts(now);
+        }
+
+        /** One that copies is late by nature. One that has left because it was late stays under watch. */
+        boolean isWatched(long now) {
+            return progress.isInSync() || isSlow(now) || lateness.isInLongSpell();
+        }
+
+        void blame(long now) {
+            if (isSlow(now)) {
+                long since = probation.sinceNanos();
+                boolean isConfirmed =
+                        now - since >= Lateness.SETTLING_NANOS
+                                && lateness.countSince(since) >= CONFIRMING_CHECKS;
+                probation =
+                        new Probation(
+                                since,
+                                now,
+                                probation.relapses(),
+                                isConfirmed || probation.isConfirmed());
+            } else {
+                boolean isRelapse =
+                        probation != null && now - probation.lateNanos() < FORGIVEN_NANOS;
+                probation =
+                        new Probation(now, now, isRelapse ? probation.relapses() + 1 : 0, false);
+            }
+        }
+    }
+
+    private final Clock clock;
+    private final Map<Long, Slave> slaves = new HashMap<>(); // by id
+    private long checkedEnd;
+    private long checkedNanos;
+
+    SlowSlaves(Clock clock) {
+        this.clock = clock;
+        this.checkedNanos = clock.nanoTime();
+    }
+
+    void connected(long id, Progress progress) {
+        Slave known = slaves.get(id);
+        if (known == null || clock.nanoTime() - known.progress.heardNanos() > OUTAGE_NANOS) {
+            slaves.put(id, new Slave());
+        }
+        slaves.get(id).progress = progress;
+    }
+
+    /**
+     * Call at {@link #CHECK_INTERVAL} while the log grows or a slave is behind. Calls in between don't count.
+     *
+     * @param needed so many others must do better
+     */
+    void check(long logEnd, int needed) {
+        long now = clock.nanoTime();
+        if (now - checkedNanos < LEAST_INTERVAL_NANOS) {
+            return;
+        }
+        for (Slave slave : slaves.values()) {
+            slave.lateness.note(now, slave.isWatched(now) && slave.progress.end() < checkedEnd);
+        }
+        for (Slave slave : slaves.values()) {
+            if (slave.lateness.isChronic(now) && betterThan(slave, now) >= needed) {
+                slave.blame(now);
+            }
+        }
+        checkedEnd = logEnd;
+        checkedNanos = now;
+    }
+
+    private long betterThan(Slave suspect, long now) {
+        return slaves.values().stream()
+                .filter(
+                        it ->
+                                it.progress.isInSync()
+                                        && !it.lateness.isLate()
+                                        && suspect.lateness.exceeds(it.lateness, now))
+                .count();
+    }
+
+    boolean isSlow(long id) {
+        return slaves.containsKey(id) && slaves.get(id).isSlow(clock.nanoTime());
+    }
+
+    /** The ids of those that are out of sync, and were still late 2 s after they became slow. */
+    Set<Long> confirmed() {
+        Set<Long> ids = new TreeSet<>();
+        slaves.forEach(
+                (id, slave) -> {
+                    if (isSlow(id) && slave.probation.isConfirmed() && !slave.progress.isInSync()) {
+                        ids.add(id);
+                    }
+                });
+        return ids;
+    }
+}

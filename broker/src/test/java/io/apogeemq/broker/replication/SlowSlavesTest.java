@@ -1,0 +1,150 @@
+package io.apogeemq.broker.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.common.concurrent.ManualClock;
+import java.time.Duration;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Slaves 1 and 2 of a log that grows. In a pattern, each character is one check: {@code x} is late. */
+class SlowSlavesTest {
+    private static final String ON_TIME = ".";
+    private static final String STUTTER = "x".repeat(15) + ".".repeat(15);
+
+    private final ManualClock clock = new ManualClock();
+    private final SlowSlaves slow = new SlowSlaves(clock);
+    private Slave one = new Slave(1);
+    private final Slave two = new Slave(2);
+    private long logEnd;
+    private int needed = 1;
+
+    private final class Slave implements SlowSlaves.Progress {
+        private final long id;
+        private long end;
+        private long heardNanos;
+        private boolean hasJoined = true;
+
+        Slave(long id) {
+            this.id = id;
+            slow.connected(id, this);
+        }
+
+        void play(String pattern, int check) {
+            if (pattern.charAt(check % pattern.length()) != 'x') {
+                end = logEnd;
+                heardNanos = clock.nanoTime();
+            }
+        }
+
+        @Override
+        public long end() {
+            return end;
+        }
+
+        @Override
+        public boolean isInSync() {
+            return hasJoined && !slow.isSlow(id);
+        }
+
+        @Override
+        public long heardNanos() {
+            return heardNanos;
+        }
+    }
+
+    @Test
+    void twoSecondsWithoutABreakMakeItSlowAndTwoMoreConfirmThat() {
+        assertFalse(play(20, "x", ON_TIME));
+        assertTrue(play(1, "x", ON_TIME));
+        assertEquals(Set.of(), slow.confirmed());
+
+        play(20, "x", ON_TIME);
+        assertEquals(Set.of(1L), slow.confirmed());
+    }
+
+    @Test
+    void theThirdShortSpellMakesItSlow() {
+        assertFalse(play(89, ".".repeat(29) + "x", ON_TIME));
+        assertTrue(play(1, "x", ON_TIME));
+    }
+
+    @Test
+    void aStutterCountsAcrossConnections() {
+        assertFalse(play(30, STUTTER, ON_TIME));
+        one = new Slave(1);
+
+        assertTrue(play(5, STUTTER, ON_TIME));
+    }
+
+    @Test
+    void pausesThatAreFarApartChangeNothing() {
+        assertFalse(play(1500, "x".repeat(15) + ".x.x" + ".".repeat(131), ON_TIME));
+    }
+
+    @Test
+    void nobodyIsSlowIfAllAreLate() {
+        assertFalse(play(300, "x", "x"));
+        assertFalse(play(900, "xx....", "...xx."));
+        assertFalse(play(900, STUTTER, ".".repeat(15) + "x".repeat(15)));
+    }
+
+    @Test
+    void anEarlierOverloadHidesASlowSlaveOnlyForSeconds() {
+        play(600, "x", "x");
+
+        assertTrue(play(90, "x", ON_TIME));
+    }
+
+    @Test
+    void nobodyIsSlowIfTheOthersAreTooFew() {
+        needed = 2;
+
+        assertFalse(play(100, "x", ON_TIME));
+    }
+
+    @Test
+    void aSlaveThatCopiesIsNotSlow() {
+        one.hasJoined = false;
+
+        assertFalse(play(100, "x", ON_TIME));
+    }
+
+    @Test
+    void itReturnsLaterAfterEachRelapseAlsoInAnIdleSet() {
+        for (int seconds : new int[] {10, 20, 40, 80, 160, 160}) {
+            play(30, "x", ON_TIME);
+            play(1, ON_TIME, ON_TIME);
+
+            clock.advance(Duration.ofSeconds(seconds - 1));
+            assertTrue(slow.isSlow(1));
+            clock.advance(Duration.ofSeconds(1));
+            assertFalse(slow.isSlow(1));
+        }
+    }
+
+    @Test
+    void itReturnsAtOnceAfterAnOutage() {
+        play(1, ON_TIME, ON_TIME);
+        assertTrue(play(110, "x", ON_TIME));
+
+        one = new Slave(1);
+
+        assertFalse(slow.isSlow(1));
+    }
+
+    /** Returns whether a slave was slow after any of the checks. */
+    private boolean play(int checks, String ofOne, String ofTwo) {
+        boolean wasSlow = false;
+        for (int check = 0; check < checks; check++) {
+            clock.advance(SlowSlaves.CHECK_INTERVAL);
+            one.play(ofOne, check);
+            two.play(ofTwo, check);
+            slow.check(++logEnd, needed);
+            wasSlow |= slow.isSlow(1) || slow.isSlow(2);
+        }
+        return wasSlow;
+    }
+}

@@ -1,0 +1,126 @@
+package io.apogeemq.namesrv.controller;
+
+import io.apogeemq.namesrv.controller.model.BrokerGroup;
+import io.apogeemq.namesrv.controller.model.ControllerState;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
+import io.apogeemq.remoting.protocol.controller.SickNode;
+import io.apogeemq.remoting.protocol.controller.SickNode.Symptom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What the heartbeats say about one node at one moment. A broker that runs on no node counts as a node of its own.
+ *
+ * <p>Threads: confined to one.
+ */
+final class NodeSymptoms {
+    private final String name;
+    private final Set<NodeSymptoms> peers = new HashSet<>(); // in its replica sets
+    private final Set<NodeSymptoms> masters = new HashSet<>(); // of its slaves
+    private final List<NodeSymptoms> droppedBy = new ArrayList<>(); // once for each replica set
+    private boolean isNode;
+    private boolean isHeard;
+    private long stallMillis;
+
+    private NodeSymptoms(String name) {
+        this.name = name;
+    }
+
+    /** Those of all nodes, in the order of their names. */
+    static Collection<NodeSymptoms> gather(ControllerState state, Heartbeats heartbeats) {
+        Map<String, NodeSymptoms> all = new TreeMap<>();
+        for (BrokerGroup group : state.groups().values()) {
+            Map<Long, NodeSymptoms> members = new HashMap<>();
+            for (long id : group.members().keySet()) {
+                nameOf(group, id, heartbeats)
+                        .ifPresent(
+                                it -> members.put(id, all.computeIfAbsent(it, NodeSymptoms::new)));
+            }
+            members.forEach((id, node) -> node.note(group, id, members, heartbeats));
+        }
+        return all.values();
+    }
+
+    /** The name of a member's node; empty if the member was never heard. */
+    static Optional<String> nameOf(BrokerGroup group, long id, Heartbeats heartbeats) {
+        return heartbeats
+                .latest(group.name(), id)
+                .map(
+                        it ->
+                                it.standing() == Standing.ELSEWHERE
+                                        ? it.broker().brokerAddr()
+                                        : hostOf(it.broker().brokerAddr()));
+    }
+
+    static String hostOf(String address) {
+        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
+    }
+
+    private void note(
+            BrokerGroup group, long id, Map<Long, NodeSymptoms> members, Heartbeats heartbeats) {
+        ControllerHeartbeatRequestHeader own = heartbeats.latest(group.name(), id).orElseThrow();
+        isNode = own.standing() != Standing.ELSEWHERE;
+        peers.addAll(members.values());
+        peers.remove(this);
+        if (isNode && own.standing() != Standing.SERVED) {
+            return; // it copies, and its master may mean an earlier process
+        }
+        if (heartbeats.isAlive(group.name(), id)) {
+            isHeard = true;
+            stallMillis = Math.max(stallMillis, own.stallMillis());
+        }
+        NodeSymptoms master = members.get(group.master());
+        if (peers.contains(master) && heartbeats.isAlive(group.name(), group.master())) {
+            masters.add(master);
+            if (heartbeats
+                    .latest(group.name(), group.master())
+                    .filter(it -> it.slow().contains(id))
+                    .isPresent()) {
+                droppedBy.add(master);
+            }
+        }
+    }
+
+    String name() {
+        return name;
+    }
+
+    Stream<String> peers() {
+        return peers.stream().map(NodeSymptoms::name);
+    }
+
+    boolean hasStalledFor(Duration time) {
+        return stallMillis >= time.toMillis();
+    }
+
+    /** Whether two masters have dropped it. If both are on one node, nothing must point to the link between the two nodes. */
+    boolean isSlow() {
+        if (droppedBy.size() < 2) {
+            return false;
+        }
+        boolean isMutual = droppedBy.get(0).droppedBy.contains(this);
+        return Set.copyOf(droppedBy).size() > 1 || (masters.size() == 1 && !isMutual);
+    }
+
+    /** What tools learn; empty if the node is well. */
+    Optional<SickNode> report(boolean hangs) {
+        if (!isNode || (!hangs && droppedBy.isEmpty())) {
+            return Optional.empty();
+        }
+        Symptom late = isHeard ? Symptom.SLOW : Symptom.SILENT;
+        List<String> seenBy =
+                droppedBy.stream().map(NodeSymptoms::name).distinct().sorted().toList();
+        return Optional.of(
+                new SickNode(name, hangs ? Symptom.HUNG : late, seenBy, hangs || isSlow()));
+    }
+}

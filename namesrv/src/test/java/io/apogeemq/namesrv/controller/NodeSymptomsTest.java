@@ -1,0 +1,131 @@
+package io.apogeemq.namesrv.controller;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.namesrv.FakeConnection;
+import io.apogeemq.namesrv.controller.SickNodes.Members;
+import io.apogeemq.namesrv.controller.model.ControllerState;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
+import io.apogeemq.remoting.protocol.controller.SickNode;
+import io.apogeemq.remoting.protocol.controller.SickNode.Symptom;
+import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** The sets a, b and c have the member with id n on the node mqn. */
+class NodeSymptomsTest {
+    private static final List<String> SETS = List.of("a", "b", "c");
+    private static final String GROUP =
+"""
+{"cluster":"c","epoch":1,"inSync":[1,2,3],"inSyncEpoch":2,"master":%d,"name":"%s","nextId":4,"members":{
+1:{"address":"mq1:1","checkCode":"x"},2:{"address":"mq2:1","checkCode":"y"},3:{"address":"mq3:1","checkCode":"z"}}}
+""";
+
+    private final ManualClock clock = new ManualClock();
+    private final Heartbeats heartbeats = new Heartbeats(clock);
+    private final SickNodes sick = new SickNodes(heartbeats, clock);
+    private ControllerState state;
+
+    @Test
+    void aNodeThatTwoMastersHaveDroppedIsSick() {
+        lead(1, 2, 3);
+        beat("b", 2, 0, 1L);
+        assertEquals(Members.NONE, inA());
+        assertEquals(
+                List.of(new SickNode("mq1", Symptom.SLOW, List.of("mq2"), false)), sick.reports());
+
+        beat("c", 3, 0, 1L);
+        assertEquals(new Members(Set.of(1L), false), inA());
+        assertTrue(sick.isOnlyOne("mq1:9878"));
+
+        clock.advance(Duration.ofSeconds(4));
+        assertEquals(new Members(Set.of(1L), true), inA());
+    }
+
+    @Test
+    void twoMastersOnOneNodeCountUnlessTheLinkMayBeTheCause() {
+        lead(1, 2, 2);
+        beat("b", 2, 0, 1L);
+        beat("c", 2, 0, 1L);
+        assertEquals(Set.of(1L), inA().ids());
+
+        beat("a", 1, 0, 2L);
+        assertEquals(Members.NONE, inA());
+
+        lead(3, 2, 2);
+        beat("b", 2, 0, 1L);
+        beat("c", 2, 0, 1L);
+        assertEquals(Members.NONE, inA());
+    }
+
+    @Test
+    void aWriteThatHangsInOneStoreCountsForItsNode() {
+        lead(1, 2, 3);
+        beat("b", 1, 2999);
+        assertEquals(Members.NONE, inA());
+
+        beat("b", 1, 3000);
+        assertEquals(new Members(Set.of(1L), true), inA());
+        assertEquals(List.of(new SickNode("mq1", Symptom.HUNG, List.of(), true)), sick.reports());
+    }
+
+    @Test
+    void nobodyIsReplacedWhileAnotherDiskHangsTooNorJustAfterwards() {
+        lead(1, 2, 3);
+        beat("a", 1, 3000);
+        beat("b", 2, 2000);
+        assertEquals(Members.NONE, inA());
+
+        beat("b", 2, 0);
+        assertEquals(Members.NONE, inA());
+
+        clock.advance(Duration.ofSeconds(11));
+        assertEquals(Set.of(1L), inA().ids());
+    }
+
+    private void lead(int... masters) {
+        List<String> groups = new ArrayList<>();
+        for (String set : SETS) {
+            groups.add(GROUP.formatted(masters[groups.size()], set));
+            LongStream.rangeClosed(1, 3).forEach(id -> beat(set, id, 0));
+        }
+        String snapshot = "{\"groups\":" + groups + "}";
+        state = ControllerState.read(WireJson.file(snapshot.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private void beat(String set, long id, long stallMillis, Long... slow) {
+        var broker =
+                new BrokerHeartbeatRequestHeader(
+                        "c", "mq" + id + ":1", set, id, 1, 9, 9, 60_000, 0);
+        heartbeats.onHeartbeat(
+                new ControllerHeartbeatRequestHeader(
+                        broker,
+                        Condition.READY,
+                        true,
+                        Room.AMPLE,
+                        Set.of(),
+                        false,
+                        false,
+                        Standing.SERVED,
+                        0,
+                        Set.of(slow),
+                        stallMillis),
+                new FakeConnection());
+    }
+
+    private Members inA() {
+        sick.update(state);
+        return sick.membersOf(state.group("a").orElseThrow());
+    }
+}
