@@ -256,7 +256,7 @@ final class InSyncSet implements Replicas, Slaves {
 
     /** Notes who is late. To be called at {@link SlowSlaves#CHECK_INTERVAL} while the log grows. */
     void checkSpeed() {
-        update(() -> slow.check(store.offsets().max(), neededSlaves()));
+        update(() -> slow.check(store.offsets().max(), neededSlaves(), config.maxLag()));
         dropSlow();
     }
 

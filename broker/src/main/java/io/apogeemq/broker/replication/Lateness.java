@@ -23,7 +23,7 @@ final class Lateness {
     private static final int SPELLS = 3;
     private static final int LONG_SPELLS = 2;
     private static final int LONG_CHECKS = 5;
-    private static final int UNBROKEN_CHECKS = 20;
+    static final int UNBROKEN_CHECKS = 20;
 
     /** Two slaves that are equally late seldom differ by this factor. */
     private static final int MARGIN = 4;

@@ -19,7 +19,6 @@ import java.util.TreeSet;
 final class SlowSlaves {
     static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
-    private static final long LEAST_INTERVAL_NANOS = CHECK_INTERVAL.toNanos() * 9 / 10;
     private static final long PROBATION_NANOS = Duration.ofSeconds(10).toNanos();
     private static final int MAX_DOUBLINGS = 4;
     private static final long FORGIVEN_NANOS = Duration.ofMinutes(15).toNanos();
@@ -102,10 +101,13 @@ final class SlowSlaves {
      * Call at {@link #CHECK_INTERVAL} while the log grows or a slave is behind. Calls in between don't count.
      *
      * @param needed so many others must do better
+     * @param maxLag an operator who allows more than the default gets as much more time between checks
      */
-    void check(long logEnd, int needed) {
+    void check(long logEnd, int needed, Duration maxLag) {
         long now = clock.nanoTime();
-        if (now - checkedNanos < LEAST_INTERVAL_NANOS) {
+        long interval =
+                Math.max(CHECK_INTERVAL.toNanos(), maxLag.toNanos() / Lateness.UNBROKEN_CHECKS);
+        if (now - checkedNanos < interval * 9 / 10) {
             return;
         }
         for (Slave slave : slaves.values()) {

@@ -20,6 +20,7 @@ class SlowSlavesTest {
     private final Slave two = new Slave(2);
     private long logEnd;
     private int needed = 1;
+    private Duration maxLag = Duration.ofSeconds(2);
 
     private final class Slave implements SlowSlaves.Progress {
         private final long id;
@@ -106,6 +107,13 @@ class SlowSlavesTest {
     }
 
     @Test
+    void aLongerMaximumLagKeepsADistantSlave() {
+        maxLag = Duration.ofSeconds(10);
+
+        assertFalse(play(300, "xxx.", ON_TIME));
+    }
+
+    @Test
     void aSlaveThatCopiesIsNotSlow() {
         one.hasJoined = false;
 
@@ -142,7 +150,7 @@ class SlowSlavesTest {
             clock.advance(SlowSlaves.CHECK_INTERVAL);
             one.play(ofOne, check);
             two.play(ofTwo, check);
-            slow.check(++logEnd, needed);
+            slow.check(++logEnd, needed, maxLag);
             wasSlow |= slow.isSlow(1) || slow.isSlow(2);
         }
         return wasSlow;
