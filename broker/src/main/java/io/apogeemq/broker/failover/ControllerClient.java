@@ -21,18 +21,53 @@ import java.util.concurrent.CompletionException;
  * <p>While it waits for a controller, it repeats the last heartbeat. Otherwise a slow controller would take the broker
  * for silent. A repeat gets no answer, so it renews no lease.
  *
+ * <p>Busy controllers get more time. That keeps no broker with a former leader: while an answer is late, all are
+ * asked who leads, and the wait ends when one names a successor.
+ *
  * <p>Threads: confined to one, which waits for the responses.
  */
 final class ControllerClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(4);
+
+    /** The controllers count as busy for so long after a slow or missing answer. */
+    private static final Duration BUSY_TIME = Duration.ofSeconds(10);
+
     private static final byte[] NO_BODY = {};
 
     private final Caller client;
     private final Clock clock;
     private volatile List<String> controllers;
-    private String leader = ""; // empty: not known
+    private Leader leader = Leader.UNKNOWN;
+    private volatile Search search =
+            new Search(Leader.UNKNOWN); // for the successor of the last one called
+    private long busyUntilNanos;
     private CommandHeader heartbeat; // null: none is repeated
     private Deadline nextRepeat;
+
+    /** The leader as one controller names it. RocketMQ's controllers give no term. */
+    private record Leader(String id, String address, long term, boolean saysSoItself) {
+        static final Leader UNKNOWN = new Leader("", "", -1, false);
+
+        boolean isKnown() {
+            return !address.isEmpty();
+        }
+
+        boolean succeeds(Leader other) {
+            return isKnown()
+                    && !address.equals(other.address)
+                    && (term > other.term
+                            || (term == other.term && saysSoItself && !id.equals(other.id)));
+        }
+    }
+
+    /** Waits for a controller to name a successor of this leader. Io threads complete the futures. */
+    private record Search(
+            Leader former, CompletableFuture<Leader> found, CompletableFuture<String> refusal) {
+        Search(Leader former) {
+            this(former, new CompletableFuture<>(), new CompletableFuture<>());
+        }
+    }
 
     /** The controller refused the request. */
     static final class Refused extends IOException {
@@ -60,6 +95,7 @@ final class ControllerClient {
         this.clock = clock;
         this.client = client;
         this.controllers = controllers;
+        this.busyUntilNanos = clock.nanoTime();
     }
 
     /** Any thread. */
@@ -74,18 +110,20 @@ final class ControllerClient {
      * @throws IOException if no controller answers
      */
     Response call(int code, CommandHeader header, byte[] body) throws IOException {
-        if (leader.isEmpty()) {
-            leader = findLeader();
+        if (!leader.isKnown()) {
+            leader = search.found().isDone() ? search.found().join() : findLeader();
         }
+        search = new Search(leader);
         try {
-            return call(leader, RemotingCommand.request(code, header, body));
+            return call(leader.address(), RemotingCommand.request(code, header, body));
         } catch (IOException e) {
             boolean mayLead =
                     e instanceof Refused refused
                             && refused.code() != ResponseCode.CONTROLLER_NOT_LEADER
                             && refused.code() != ResponseCode.NO_PERMISSION;
             if (!mayLead) {
-                leader = "";
+                leader = Leader.UNKNOWN;
+                askAll(); // the next search may hear a former leader first, which names itself
             }
             throw e;
         }
@@ -106,7 +144,7 @@ final class ControllerClient {
     private void tellOthers() {
         nextRepeat = Deadline.after(FailoverConfig.HEARTBEAT, clock);
         for (String controller : controllers) {
-            if (!controller.equals(leader)) {
+            if (!controller.equals(leader.address())) {
                 tell(controller);
             }
         }
@@ -114,8 +152,8 @@ final class ControllerClient {
 
     private void repeat() {
         tellOthers();
-        if (!leader.isEmpty()) { // it need not be among the configured ones
-            tell(leader);
+        if (leader.isKnown()) { // it need not be among the configured ones
+            tell(leader.address());
         }
     }
 
@@ -123,10 +161,22 @@ final class ControllerClient {
         client.oneway(controller, RemotingCommand.request(RequestCode.BROKER_HEARTBEAT, heartbeat));
     }
 
-    private void awaitEnd(CompletableFuture<?> work, Duration timeout) {
+    private Duration timeout() {
+        return busyUntilNanos - clock.nanoTime() > 0 ? BUSY_TIMEOUT : TIMEOUT;
+    }
+
+    /** Also ends when the search has found a leader. */
+    private void awaitEnd(CompletableFuture<?> answer, Duration timeout) {
+        CompletableFuture<?> work = CompletableFuture.anyOf(answer, search.found());
         Deadline end = Deadline.after(timeout, clock);
+        Deadline slow = Deadline.after(TIMEOUT.dividedBy(2), clock);
+        Deadline nextQuestion = Deadline.after(FailoverConfig.HEARTBEAT, clock);
         while (!work.isDone() && !end.hasPassed()) {
-            long wait = end.remainingNanos();
+            if (nextQuestion.hasPassed()) {
+                nextQuestion = Deadline.after(FailoverConfig.HEARTBEAT, clock);
+                askAll();
+            }
+            long wait = Math.min(end.remainingNanos(), nextQuestion.remainingNanos());
             if (heartbeat != null) {
                 if (nextRepeat.hasPassed()) {
                     repeat();
@@ -135,57 +185,64 @@ final class ControllerClient {
             }
             clock.awaitEnd(work, Duration.ofNanos(wait));
         }
+        if (slow.hasPassed()) {
+            busyUntilNanos = clock.nanoTime() + BUSY_TIME.toNanos();
+        }
     }
 
     /** Asks all at once: one that is frozen must not cost a master its lease. */
-    private String findLeader() throws IOException {
-        CompletableFuture<String> found = new CompletableFuture<>();
-        CompletableFuture<String> refusal = new CompletableFuture<>();
-        CompletableFuture<?>[] asked =
-                controllers.stream()
-                        .map(controller -> askForLeader(controller, found, refusal))
-                        .toArray(CompletableFuture[]::new);
-        awaitEnd(CompletableFuture.anyOf(found, CompletableFuture.allOf(asked)), TIMEOUT);
-        if (!found.isDone()) {
+    private Leader findLeader() throws IOException {
+        search = new Search(Leader.UNKNOWN);
+        awaitEnd(askAll(), timeout());
+        if (!search.found().isDone()) {
             throw new IOException(
                     "none of the controllers "
                             + controllers
                             + " answers and has a leader"
-                            + refusal.getNow(""));
+                            + search.refusal().getNow(""));
         }
-        return found.join();
+        return search.found().join();
     }
 
-    private CompletableFuture<Void> askForLeader(
-            String controller, CompletableFuture<String> found, CompletableFuture<String> refusal) {
+    private CompletableFuture<Void> askAll() {
+        return CompletableFuture.allOf(
+                controllers.stream().map(this::askForLeader).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Void> askForLeader(String controller) {
         RemotingCommand request =
                 RemotingCommand.request(
                         RequestCode.CONTROLLER_GET_METADATA_INFO, CommandHeader.EMPTY);
-        return client.call(controller, request, TIMEOUT)
+        return client.call(controller, request, timeout())
                 .thenApply(Response::take)
-                .thenAccept(
-                        response -> {
-                            if (response.code() == ResponseCode.NO_PERMISSION) {
-                                refusal.complete(
-                                        "; '"
-                                                + controller
-                                                + "' refuses this broker: "
-                                                + response.remark());
-                                return;
-                            }
-                            String address =
-                                    ControllerMetadataResponseHeader.read(response.fields())
-                                            .controllerLeaderAddress();
-                            if (!address.isEmpty()) {
-                                found.complete(address);
-                            }
-                        });
+                .thenAccept(response -> hear(controller, response));
+    }
+
+    /** On an io thread. An answer that is too late for its own search counts for the present one. */
+    private void hear(String controller, Response response) {
+        Search present = search;
+        if (response.code() == ResponseCode.NO_PERMISSION) {
+            present.refusal()
+                    .complete("; '" + controller + "' refuses this broker: " + response.remark());
+            return;
+        }
+        var said = ControllerMetadataResponseHeader.read(response.fields());
+        var named =
+                new Leader(
+                        said.controllerLeaderId(),
+                        said.controllerLeaderAddress(),
+                        said.term(),
+                        said.isLeader());
+        if (named.succeeds(present.former())) {
+            present.found().complete(named);
+        }
     }
 
     private Response call(String address, RemotingCommand request) throws IOException {
+        Duration timeout = timeout();
         CompletableFuture<Response> answer =
-                client.call(address, request, TIMEOUT).thenApply(Response::take);
-        awaitEnd(answer, TIMEOUT.multipliedBy(2));
+                client.call(address, request, timeout).thenApply(Response::take);
+        awaitEnd(answer, timeout.plus(TIMEOUT));
         if (!answer.isDone()) {
             throw new IOException("no answer from controller '" + address + "' in time");
         }
