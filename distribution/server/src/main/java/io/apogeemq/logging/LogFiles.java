@@ -22,7 +22,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * Configures logging for the program named by the start script.
@@ -67,7 +69,8 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
                 isTool
                         ? toolMessages(context)
                         : serverLog(context, folder(), program, serverFormat());
-        root.addAppender(log);
+        // A node must be able to give up its roles while its disk hangs.
+        root.addAppender(program.equals("node") ? new DetachedAppender(context, log) : log);
         if (!isTool) {
             if (!(log instanceof FileAppender)) {
                 root.addAppender(new LastLines(context, text(PATTERN)));
@@ -87,6 +90,17 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
                                             text(AUDIT_PATTERN))));
         }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** Waits briefly for lines that are not written yet. Call before the process ends. */
+    public static void flush() {
+        if (LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
+            for (var all = root.iteratorForAppenders(); all.hasNext(); ) {
+                if (all.next() instanceof DetachedAppender detached) {
+                    detached.flush(Duration.ofSeconds(2));
+                }
+            }
+        }
     }
 
     private static Appender<ILoggingEvent> toolMessages(LoggerContext context) {

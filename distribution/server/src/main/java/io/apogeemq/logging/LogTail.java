@@ -23,6 +23,9 @@ public final class LogTail implements RecentLog.Source {
         if (LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
             for (var all = root.iteratorForAppenders(); all.hasNext(); ) {
                 Appender<ILoggingEvent> appender = all.next();
+                if (appender instanceof DetachedAppender detached) {
+                    appender = detached.target();
+                }
                 if (appender instanceof FileAppender<?> file) {
                     return Optional.of(endOf(file.getFile()));
                 }

@@ -4,6 +4,7 @@ import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.io.ReadOnlyMount;
 import io.apogeemq.http.HttpPortUnavailable;
+import io.apogeemq.logging.LogFiles;
 import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.transport.TransportUnavailable;
@@ -227,6 +228,7 @@ final class ServerMain {
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
             exitCode = stopCode();
         }
+        LogFiles.flush();
         Runtime.getRuntime().halt(exitCode);
     }
 }
