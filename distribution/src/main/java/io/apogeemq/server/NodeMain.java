@@ -147,12 +147,13 @@ public final class NodeMain implements ServerProgram {
         Consumer<String> warn = start.warnings()::add;
         ConfigValues shared = written.shared();
         EventLoops loops = parts.add(BrokerMain.ioThreads(shared, warn));
+        EventLoops routing = loops.separateRouting();
         TlsStart.rehearse(loops, () -> checkedSettings(start).shared());
         loops.watch().rehearsal().belongToNode(written.name());
-        MonitoringPort monitoring = parts.add(new MonitoringPort(loops, BrokerMain.STARTING));
+        MonitoringPort monitoring = parts.add(new MonitoringPort(routing, BrokerMain.STARTING));
         monitoring.open(shared, MetricsKeys.PORT);
         DurableFiles disk = DurableFiles.onDisk();
-        PlanWatch watch = parts.add(new PlanWatch(written, disk, disk, Machine.of(loops)));
+        PlanWatch watch = parts.add(new PlanWatch(written, disk, disk, Machine.of(routing)));
         watch.catchUp(it -> NodeBrokers.hasStores(StoreFiles.onDisk(), it));
         NodeSettings node = watch.settings();
         new DataOwner(node).note();
@@ -165,17 +166,17 @@ public final class NodeMain implements ServerProgram {
                         Machine.of(loops),
                         StoreFiles.onDisk(),
                         ServerMain::reason);
-        NamesrvServer nameServer = parts.add(new NamesrvServer(node.nameServer(), loops));
+        NamesrvServer nameServer = parts.add(new NamesrvServer(node.nameServer(), routing));
         NodeController controller =
-                parts.add(new NodeController(() -> watch.settings().controller(), loops));
+                parts.add(new NodeController(() -> watch.settings().controller(), loops.control()));
         Founding founding =
                 parts.add(
                         new Founding(
                                 watch::settings,
                                 marker,
                                 Founding.Servers.of(controller, brokers),
-                                Machine.of(loops)));
-        Mover mover = new Mover(watch, founding::giveUpControllerData, Machine.of(loops));
+                                Machine.of(routing)));
+        Mover mover = new Mover(watch, founding::giveUpControllerData, Machine.of(routing));
         var requests =
                 new NodeRequests(founding, watch, mover, brokers::roomBytes, brokers::logBytes);
         nameServer.answerForNode(requests::serve, node.plan().brokerNames());

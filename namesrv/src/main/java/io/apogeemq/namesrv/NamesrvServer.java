@@ -196,7 +196,8 @@ public final class NamesrvServer implements AutoCloseable {
         Optional<ControllerServer> controller =
                 config.hasController()
                         ? Optional.of(
-                                startController(controller(live, settings, loops, Start.LISTED)))
+                                startController(
+                                        controller(live, settings, loops.control(), Start.LISTED)))
                         : Optional.empty();
         running = new Running(routes, lookups, controller);
     }

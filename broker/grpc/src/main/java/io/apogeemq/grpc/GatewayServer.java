@@ -88,7 +88,7 @@ final class GatewayServer {
         this.remoting =
                 new RemotingClient(
                         ClientConfig.DEFAULT.withTls(loops.clientTls()),
-                        loops,
+                        loops.routing(),
                         ProcessorTable.NONE,
                         ConnectionListener.NONE);
         var nameServers =
@@ -182,7 +182,7 @@ final class GatewayServer {
         try {
             return NettyServerBuilder.forAddress(config.address())
                     .channelFactory(() -> handover)
-                    .bossEventLoopGroup(loops.group())
+                    .bossEventLoopGroup(loops.routing().group())
                     .workerEventLoopGroup(Handover.workers(loops.group()))
                     .withOption(ChannelOption.ALLOCATOR, loops.allocator())
                     .withChildOption(ChannelOption.ALLOCATOR, loops.allocator())

@@ -171,7 +171,7 @@ public final class RoleKeeper implements AutoCloseable {
         this.handOver = new HandOver(clock);
         this.leadReturn = new LeadReturn(clock, config.clients());
         this.resignation = new Resignation(broker, clock);
-        this.client = machine.client();
+        this.client = machine.controlClient();
         this.controller = new ControllerClient(client, config.controllers(), clock);
         this.negotiation = new InSyncNegotiation(identity.brokerName(), controller);
         this.membership =

@@ -51,7 +51,7 @@ public final class StartingMembers {
     /** The latest addresses of the other members; none if no controller answers. */
     public List<String> find() {
         Map<Long, String> addresses = new TreeMap<>();
-        try (Caller client = machine.client()) {
+        try (Caller client = machine.controlClient()) {
             var controller = new ControllerClient(client, controllers, machine.clock());
             members(controller).forEach(it -> addresses.put(it.brokerId(), it.brokerAddress()));
             Optional<String> own = file.id().map(addresses::remove);

@@ -105,7 +105,7 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
 
         Caller open() {
             if (client == null) {
-                client = machine.client(this);
+                client = machine.routingClient(this);
             }
             return client;
         }

@@ -60,7 +60,7 @@ final class EpollLink implements Link {
             server.close();
             throw e;
         }
-        WatchedSocket listening = new WatchedSocket(server, loops);
+        WatchedSocket listening = new WatchedSocket(server, loops.routing());
         return new Link.Port() {
             @Override
             public Link accept() throws IOException {

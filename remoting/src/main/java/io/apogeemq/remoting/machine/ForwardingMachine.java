@@ -38,6 +38,16 @@ public abstract class ForwardingMachine implements Machine {
     }
 
     @Override
+    public Caller controlClient() {
+        return inner.controlClient();
+    }
+
+    @Override
+    public Caller routingClient(ConnectionListener listener) {
+        return inner.routingClient(listener);
+    }
+
+    @Override
     public Caller clientFor(Connection peer) {
         return inner.clientFor(peer);
     }
@@ -65,6 +75,11 @@ public abstract class ForwardingMachine implements Machine {
     @Override
     public ProcessWatch watch() {
         return inner.watch();
+    }
+
+    @Override
+    public long ioStallNanos() {
+        return inner.ioStallNanos();
     }
 
     @Override

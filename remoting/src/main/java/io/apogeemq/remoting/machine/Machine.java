@@ -97,6 +97,16 @@ public interface Machine extends Loops {
         return client(ConnectionListener.NONE);
     }
 
+    /** A client for calls to controllers, on {@link EventLoops#control}. */
+    default Caller controlClient() {
+        return client();
+    }
+
+    /** A client for calls to NameServers, on {@link EventLoops#routing}. */
+    default Caller routingClient(ConnectionListener listener) {
+        return client(listener);
+    }
+
     /** A client that asks for this peer of a server. Its sockets count towards the limit of connections. */
     default Caller clientFor(Connection peer) {
         return client();

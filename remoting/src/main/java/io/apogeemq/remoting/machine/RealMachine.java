@@ -47,6 +47,11 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
     }
 
     @Override
+    public long ioStallNanos() {
+        return ioThreads.stallNanos();
+    }
+
+    @Override
     public Workers workers(String name, int threads, int queueCapacity) {
         return new BoundedExecutor(
                 name, threads, queueCapacity, e -> watch().tasks().failedOnce(name, e));
@@ -73,6 +78,16 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
                 ioThreads,
                 ProcessorTable.NONE,
                 listener);
+    }
+
+    @Override
+    public Caller controlClient() {
+        return new RealMachine(ioThreads.control(), clock).client();
+    }
+
+    @Override
+    public Caller routingClient(ConnectionListener listener) {
+        return new RealMachine(ioThreads.routing(), clock).client(listener);
     }
 
     @Override

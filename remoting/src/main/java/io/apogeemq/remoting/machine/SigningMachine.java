@@ -25,6 +25,16 @@ final class SigningMachine extends ForwardingMachine {
     }
 
     @Override
+    public Caller controlClient() {
+        return super.controlClient().signingWith(credentials);
+    }
+
+    @Override
+    public Caller routingClient(ConnectionListener listener) {
+        return super.routingClient(listener).signingWith(credentials);
+    }
+
+    @Override
     public Caller clientFor(Connection peer) {
         return super.clientFor(peer).signingWith(credentials);
     }

@@ -3,6 +3,7 @@ package io.apogeemq.remoting.server;
 import io.apogeemq.remoting.balancer.Balancers;
 import io.apogeemq.remoting.transport.Channels;
 import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.remoting.transport.RequestReceiver;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -37,6 +38,7 @@ public final class RemotingServer implements Server {
     private final AtomicBoolean rejecting =
             new AtomicBoolean(); // new connections, because of the limit
     private final ChannelFutureListener countClosed = closed -> countClosed();
+    private volatile boolean isClosed;
 
     /** A server that does not listen yet. */
     public RemotingServer(
@@ -63,7 +65,7 @@ public final class RemotingServer implements Server {
                                     loops,
                                     new InetSocketAddress(config.bindAddress(), port),
                                     config.connection(),
-                                    channel -> admit(channel) ? dispatcher : spare)
+                                    this::receiverOf)
                             .awaitUninterruptibly();
             if (!bound.isSuccess()) {
                 stopListening();
@@ -123,6 +125,7 @@ public final class RemotingServer implements Server {
     /** Closes all ports and connections. */
     @Override
     public void close() {
+        isClosed = true;
         stopListening();
         spare.close();
         connections.close().awaitUninterruptibly();
@@ -133,6 +136,14 @@ public final class RemotingServer implements Server {
             channel.close().awaitUninterruptibly();
         }
         listening.clear();
+    }
+
+    private RequestReceiver receiverOf(Channel channel) {
+        RequestReceiver receiver = admit(channel) ? dispatcher : spare;
+        if (isClosed) { // while the channel was on its way from the thread that accepted it
+            channel.eventLoop().execute(channel::close);
+        }
+        return receiver;
     }
 
     private boolean admit(Channel channel) {

@@ -79,6 +79,16 @@ public final class TlsClient implements AutoCloseable {
         this.context = new Renewing<>(files, this::build);
     }
 
+    private TlsClient(TlsClient original) {
+        this.settings = original.settings;
+        this.context = original.context;
+    }
+
+    /** The same certificates for handshakes that must not wait behind these. Close both. */
+    public TlsClient withOwnThread() {
+        return new TlsClient(this);
+    }
+
     /**
      * Reads the files now, so that a mistake shows at once and the first request does not wait.
      *

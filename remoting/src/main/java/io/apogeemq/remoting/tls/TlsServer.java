@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * The accepting side of TLS, for all ports of a process. The first byte of a connection tells TLS
  * from plaintext. Until one begins with TLS, this starts no thread and loads no implementation.
  *
- * <p>Threads: safe for any thread. Owns the thread {@code tls}, which does the expensive parts of all
+ * <p>Threads: safe for any thread. Owns the thread {@code tls}, which does the expensive parts of its
  * handshakes, so a flood of them takes one core at most.
  */
 public final class TlsServer implements AutoCloseable {
@@ -45,6 +45,7 @@ public final class TlsServer implements AutoCloseable {
         HTTP
     }
 
+    private final TlsServer original; // null: this one has the certificates
     private final ServerTls settings;
     private final OwnCertificate ownCertificate;
     private final Duration handshakeTimeout;
@@ -59,11 +60,27 @@ public final class TlsServer implements AutoCloseable {
     }
 
     TlsServer(TlsSettings settings, Duration handshakeTimeout, int maxHandshakes) {
+        this.original = null;
         this.settings = settings.server();
         this.ownCertificate = new OwnCertificate(settings);
         this.handshakeTimeout = handshakeTimeout;
         this.handshakes = new OpenHandshakes(maxHandshakes);
         this.thread = new BoundedExecutor("tls", 1, 4 * MAX_HANDSHAKES);
+    }
+
+    private TlsServer(TlsServer original) {
+        this.original = original;
+        this.settings = original.settings;
+        this.ownCertificate = original.ownCertificate;
+        this.handshakeTimeout = original.handshakeTimeout;
+        this.onRefusal = original.onRefusal;
+        this.handshakes = new OpenHandshakes(MAX_HANDSHAKES / 4);
+        this.thread = new BoundedExecutor("control-tls", 1, MAX_HANDSHAKES);
+    }
+
+    /** The same certificates for a port whose handshakes must not wait behind these. Close both. */
+    public TlsServer withOwnThread() {
+        return new TlsServer(this);
     }
 
     public OwnCertificate ownCertificate() {
@@ -148,7 +165,7 @@ public final class TlsServer implements AutoCloseable {
 
     synchronized ServerContexts contexts() {
         if (contexts == null) {
-            contexts = new ServerContexts(settings);
+            contexts = original == null ? new ServerContexts(settings) : original.contexts();
         }
         return contexts;
     }

@@ -434,10 +434,12 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
 
     /** Handles all complete frames, as long as the peer reads its answers. */
     private void handleReceived() {
+        WatchedIoThread.beginStep(channel.eventLoop());
         try {
             RemotingCommand command;
             while (mayAnswer() && pauses == 0 && (command = received.next()) != null) {
                 frames++;
+                WatchedIoThread.beginStep(channel.eventLoop());
                 if (command.isResponse()) {
                     completeCall(command);
                 } else {

@@ -7,6 +7,9 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -100,12 +103,27 @@ public final class Channels {
     /** The threads and socket options of a listening channel, for any protocol. */
     public static ServerBootstrap listener(EventLoops loops) {
         return new ServerBootstrap()
-                .group(loops.group())
+                .group(loops.routing().group(), loops.group())
+                .handler(closingWhileHung(loops))
                 .channel(loops.serverChannel())
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOCATOR, loops.allocator());
+    }
+
+    /** Clients that keep trying would otherwise take all file descriptors. */
+    private static ChannelHandler closingWhileHung(EventLoops loops) {
+        return new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+                if (loops.areAllHung()) {
+                    ((Channel) accepted).unsafe().closeForcibly();
+                } else {
+                    ctx.fireChannelRead(accepted);
+                }
+            }
+        };
     }
 
     /** Opens sockets on these threads. */

@@ -16,7 +16,6 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -29,10 +28,10 @@ import io.netty.channel.uring.IoUring;
 import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.internal.PlatformDependent;
+import io.netty.util.internal.ThreadExecutorMap;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -44,6 +43,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The io threads of a process and their transport, TLS included, shared by servers and clients.
  *
+ * <p>A broker's clients can keep these threads busy, and its disk can block them. What must go on meanwhile
+ * runs on {@link #control} or {@link #routing}.
+ *
  * <p>Threads: safe for any thread. Threads start on first use; {@link #close} stops and joins them.
  */
 public final class EventLoops implements AutoCloseable {
@@ -53,20 +55,25 @@ public final class EventLoops implements AutoCloseable {
     private static final int PAGE_BYTES = 8 * 1024;
     private static final int CHUNK_ORDER = 6; // 512 KiB chunks keep an idle server small
 
+    private final EventLoops owner; // this, unless it is the control or routing thread
+    private final String threadName;
     private final Transport transport;
-    private final EventLoopGroup group;
+    private final IoThreadGroup group;
     private final ByteBufAllocator allocator;
-    private final ThreadLocal<IoThreadState> ioThreadState;
+    private final ThreadLocal<IoThreadState> ioThreadState =
+            ThreadLocal.withInitial(this::newIoThreadState);
     private final Queue<IoThreadState> ioThreadStates = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger accepted = new AtomicInteger();
-    private final OwnPorts ownPorts = new OwnPorts();
-    private final Loops background = new SharedThreads();
+    private final AtomicInteger accepted;
+    private final OwnPorts ownPorts;
+    private final Loops background;
     private final MemoryBudget budget;
     private final ProcessWatch watch;
     private final Balancers balancers;
     private final TlsServer tls;
     private final ClientTls clientTls;
     private final Optional<TlsClient> tlsClient;
+    private EventLoops control; // guarded by this; null: not needed so far
+    private volatile EventLoops routing = this;
 
     /**
      * Creates io threads with the given transport.
@@ -95,6 +102,11 @@ public final class EventLoops implements AutoCloseable {
             Transport wanted,
             MemoryBudget budget,
             TlsSettings tlsSettings) {
+        this.owner = this;
+        this.threadName = threadName;
+        this.accepted = new AtomicInteger();
+        this.ownPorts = new OwnPorts();
+        this.background = new SharedThreads();
         this.budget = budget;
         this.watch = new ProcessWatch(Clock.SYSTEM, budget, tlsSettings);
         this.balancers =
@@ -112,27 +124,92 @@ public final class EventLoops implements AutoCloseable {
         this.tlsClient =
                 clientTls.isEnabled() ? Optional.of(new TlsClient(clientTls)) : Optional.empty();
         this.transport = wanted.resolve();
-        this.group =
-                new MultiThreadIoEventLoopGroup(
-                        threads,
-                        new DefaultThreadFactory(threadName, true),
-                        transport.ioHandlerFactory());
+        this.group = new IoThreadGroup(threadName, threads, transport.ioHandlerFactory());
         this.allocator =
                 new PooledByteBufAllocator(
                         true, 1, threads, PAGE_BYTES, CHUNK_ORDER, 256, 64, false);
 
-        this.ioThreadState =
-                ThreadLocal.withInitial(
-                        () -> {
-                            IoThreadState state = new IoThreadState(allocator, budget);
-                            ioThreadStates.add(state);
-                            return state;
-                        });
         log.info(
                 "io threads started name={} threads={} transport={}",
                 threadName,
                 threads,
                 transport);
+    }
+
+    /** One more thread beside those of the owner, which closes it. */
+    private EventLoops(
+            EventLoops owner,
+            String purpose,
+            MemoryBudget budget,
+            TlsServer tls,
+            Optional<TlsClient> tlsClient) {
+        this.owner = owner;
+        this.threadName = purpose + '-' + owner.threadName;
+        this.transport = owner.transport;
+        this.group = new IoThreadGroup(threadName, 1, transport.ioHandlerFactory());
+        this.allocator = owner.allocator;
+        this.accepted = owner.accepted;
+        this.ownPorts = owner.ownPorts;
+        this.background = owner.background;
+        this.watch = owner.watch;
+        this.balancers = owner.balancers;
+        this.clientTls = owner.clientTls;
+        this.budget = budget;
+        this.tls = tls;
+        this.tlsClient = tlsClient;
+    }
+
+    /**
+     * The thread for a controller and for calls to controllers, made at the first call. It shares neither its
+     * budget nor its queue of TLS handshakes with clients. Nothing on it may use the disk.
+     */
+    public EventLoops control() {
+        return owner.ownControl();
+    }
+
+    private synchronized EventLoops ownControl() {
+        if (control == null) {
+            if (group.isShuttingDown()) {
+                return this; // nobody would stop a new thread
+            }
+            var own =
+                    new MemoryBudget(
+                            Runtime.getRuntime().maxMemory() / 8,
+                            PlatformDependent.maxDirectMemory() / 16);
+            own.onRefusal(watch.refusals()::countLimit);
+            control =
+                    new EventLoops(
+                            this,
+                            "control",
+                            own,
+                            tls.withOwnThread(),
+                            tlsClient.map(TlsClient::withOwnThread));
+        }
+        return control;
+    }
+
+    /** Gives {@link #routing} a thread of its own, and returns it. Call once, before any port opens. */
+    public EventLoops separateRouting() {
+        routing = new EventLoops(this, "routing", budget, tls, tlsClient);
+        return routing;
+    }
+
+    /**
+     * Where connections are accepted, and NameServers are served and called. Nothing of that uses the disk.
+     * Without {@link #separateRouting}, it runs on these threads.
+     */
+    public EventLoops routing() {
+        return routing;
+    }
+
+    /** The longest time for which callers have seen one of these threads in the same read or task. */
+    public long stallNanos() {
+        return group.longestStallNanos();
+    }
+
+    /** Whether no thread would serve a new connection, or even count it and notice its end. */
+    public boolean areAllHung() {
+        return group.areAllHung();
     }
 
     /** A new budget that has all the memory of this process. */
@@ -213,11 +290,18 @@ public final class EventLoops implements AutoCloseable {
         return ioThreadState.get();
     }
 
+    private IoThreadState newIoThreadState() {
+        IoThreadState state = new IoThreadState(allocator, budget);
+        ioThreadStates.add(state);
+        return state;
+    }
+
     /**
      * Runs work on the calling io thread that may answer many requests. The answers leave afterwards, with
      * one write for each connection.
      */
     public void gatherAnswers(Runnable work) {
+        WatchedIoThread.beginStep(ThreadExecutorMap.currentExecutor());
         IoThreadState state = ioThreadState();
         state.gathersAnswers(true);
         try {
@@ -251,11 +335,23 @@ public final class EventLoops implements AutoCloseable {
     /** Stops and joins the threads, and releases their memory. */
     @Override
     public void close() {
-        group.shutdownGracefully(0, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+        routing.stopThreads(); // first, since it passes new connections to the others
+        stopThreads();
+        closeTls();
+        EventLoops ofControl = ownControl();
+        ofControl.stopThreads();
+        ofControl.closeTls();
+    }
+
+    private void closeTls() {
         tls.close();
         if (tlsClient.isPresent()) {
             tlsClient.get().close();
         }
+    }
+
+    private void stopThreads() {
+        group.shutdownGracefully(0, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
         for (IoThreadState state; (state = ioThreadStates.poll()) != null; ) {
             state.release();
         }

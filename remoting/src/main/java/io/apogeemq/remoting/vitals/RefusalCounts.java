@@ -82,7 +82,7 @@ public final class RefusalCounts {
     }
 
     /** Some limits refuse without an error: a pop gets no message, or a consumer no lock. */
-    void countLimit(Refusal met) {
+    public void countLimit(Refusal met) {
         Stake stake =
                 switch (met.holding()) {
                     case CONNECTIONS -> Stake.MESSAGES;

@@ -32,7 +32,11 @@ final class EchoPort implements RequestReceiver, AutoCloseable {
     }
 
     EchoPort(Map<String, String> settings, Transport transport) {
-        loops = new EventLoops("echo", 2, transport, TlsSettings.of(settings));
+        this(new EventLoops("echo", 2, transport, TlsSettings.of(settings)));
+    }
+
+    EchoPort(EventLoops loops) {
+        this.loops = loops;
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         listening =
                 Channels.listen(loops, address, ConnectionOptions.DEFAULT, channel -> this)

@@ -11,6 +11,7 @@ import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.remoting.transport.EventLoops.Transport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,6 +64,20 @@ class TlsConnectionTest {
             assertEquals(Optional.empty(), port.loops().tls().certificateExpiry());
             assertEquals(mode, probe.mode());
             assertEquals(mode != TlsMode.DISABLED, probe.isGenerated());
+        }
+    }
+
+    @Test
+    void theHandshakesOfAControllerDoNotWaitBehindThoseOfClients() {
+        var busy = new CompletableFuture<Void>();
+        try (var loops = new EventLoops("io", 1, EventLoops.Transport.AUTO);
+                var port = new EchoPort(loops.control())) {
+            assertTrue(loops.tls().tryExecute(busy::join));
+
+            String outcome = port.attempt(ClientTls.unverified());
+
+            busy.complete(null);
+            assertEquals("ok", outcome);
         }
     }
 

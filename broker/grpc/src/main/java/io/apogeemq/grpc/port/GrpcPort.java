@@ -104,7 +104,9 @@ public final class GrpcPort implements AutoCloseable {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             Channel accepted = (Channel) message;
-            if (loops.balancers().lacksHeader(accepted)) {
+            if (loops.areAllHung()) {
+                accepted.unsafe().closeForcibly();
+            } else if (loops.balancers().lacksHeader(accepted)) {
                 accepted.config().setAllocator(loops.allocator());
                 accepted.pipeline().addLast(new BehindBalancer());
                 loops.group().register(accepted);

@@ -49,9 +49,17 @@ final class SecuredCluster implements AutoCloseable {
     private final Path directory;
     private final Map<String, Integer> ports = new HashMap<>();
     private final Map<String, Runnable> stops = Collections.synchronizedMap(new LinkedHashMap<>());
+    private EventLoops shared; // null: each server has its own
 
     SecuredCluster(Path directory) {
         this.directory = directory;
+    }
+
+    /** Lets all servers use these io threads, in the way of a node. */
+    SecuredCluster sharing(EventLoops loops) {
+        loops.separateRouting();
+        shared = loops;
+        return this;
     }
 
     String address(String name) {
@@ -72,13 +80,13 @@ final class SecuredCluster implements AutoCloseable {
 
     void startNameServer(String name, Settings settings) {
         EventLoops loops = replace(name, settings);
-        var server = new NamesrvServer(config(name, settings), loops);
+        var server = new NamesrvServer(config(name, settings), loops.routing());
         keep(name, server::close, loops);
         server.start();
     }
 
     /** The names of controllers are their ids. */
-    void startController(String name, List<String> all, Settings settings) {
+    ControllerServer startController(String name, List<String> all, Settings settings) {
         List<String> peers = all.stream().map(it -> it + '-' + address(it)).toList();
         Settings member =
                 settings.with("controllerDLegerSelfId", name)
@@ -87,9 +95,11 @@ final class SecuredCluster implements AutoCloseable {
                                 "controllerStorePath",
                                 directory.resolve(name).resolve("raft").toString());
         EventLoops loops = replace(name, settings);
-        ControllerServer server = NamesrvServer.controllerAlone(config(name, member), loops);
+        ControllerServer server =
+                NamesrvServer.controllerAlone(config(name, member), loops.control());
         keep(name, server::close, loops);
         server.start();
+        return server;
     }
 
     private NamesrvConfig config(String name, Settings settings) {
@@ -127,6 +137,9 @@ final class SecuredCluster implements AutoCloseable {
 
     private EventLoops replace(String name, Settings settings) {
         stop(name);
+        if (shared != null) {
+            return shared;
+        }
         var loops =
                 new EventLoops(
                         name + "-io",
@@ -142,7 +155,9 @@ final class SecuredCluster implements AutoCloseable {
                 name,
                 () -> {
                     close.run();
-                    loops.close();
+                    if (shared == null) {
+                        loops.close();
+                    }
                 });
     }
 
