@@ -53,7 +53,7 @@ class NodeBrokersTest {
                         folder,
                         ConfigFile.parse("", "nodeName=x\nnodes=x,y,z\nauthorizationEnabled=false"),
                         ConfigFile.parse("", ""));
-        try (var loops = new EventLoops("io", 1, EventLoops.Transport.AUTO, TlsSettings.DEFAULT);
+        try (var loops = new EventLoops("io", 4, EventLoops.Transport.AUTO, TlsSettings.DEFAULT);
                 var port = new MonitoringPort(loops, "starting");
                 var brokers =
                         new NodeBrokers(

@@ -122,6 +122,7 @@ class NodeUnitIT {
         Map<String, String> environment =
                 Map.of(
                         "APOGEE_LOG_TO", "stdout",
+                        "APOGEE_IO_THREADS", "4",
                         "APOGEE_CLASS_ARCHIVE", "off",
                         "JAVA_OPT", javaOptions);
         return OsProcess.start("process", folder, environment, List.of(command));

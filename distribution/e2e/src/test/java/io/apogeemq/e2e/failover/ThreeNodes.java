@@ -265,9 +265,16 @@ public final class ThreeNodes implements AutoCloseable {
         return OsProcess.start(script, folder, environment(folder), command);
     }
 
-    /** For our scripts, the build's {@code JAVA_OPT} overrides this choice of compilers. */
+    /**
+     * For our scripts, the build's {@code JAVA_OPT} overrides this choice of compilers. Two cores would
+     * give a node one io thread, which hides what a real server meets.
+     */
     static Map<String, String> environment(Path folder) {
-        return Map.of("JAVA_TOOL_OPTIONS", hostsOption(folder) + " -XX:TieredStopAtLevel=1");
+        return Map.of(
+                "JAVA_TOOL_OPTIONS",
+                hostsOption(folder) + " -XX:TieredStopAtLevel=1",
+                "APOGEE_IO_THREADS",
+                "4");
     }
 
     static String expectSuccess(OsProcess process) {

@@ -108,6 +108,7 @@ class StopDuringStartIT {
                 Map.of(
                         "APOGEE_STATE_DIR", folder.toString(),
                         "APOGEE_LOG_TO", "stdout",
+                        "APOGEE_IO_THREADS", "4",
                         "APOGEE_CLASS_ARCHIVE", "off",
                         "JAVA_OPT", "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=hosts");
         return OsProcess.start("server", folder, environment, command);
