@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** A node without data must not found a cluster while others may have a plan for it. */
@@ -73,6 +74,16 @@ class FoundingTest implements Founding.Servers {
 
     @Test
     void aNodeWaitsForOneWhosePlanItCannotReadAndGoesOnAfterwards() {
+        assertWaitsWhileOthersAnswer(name -> name, plan -> "{\"version\":");
+    }
+
+    @Test
+    void aNodeWaitsForOneAtWhoseAddressAnotherAnswers() {
+        assertWaitsWhileOthersAnswer(name -> "127.0.1.2", plan -> plan);
+    }
+
+    private void assertWaitsWhileOthersAnswer(
+            UnaryOperator<String> wrongName, UnaryOperator<String> wrongPlan) {
         var time = new Timeline(1);
         var network = new Network(time);
         List<String> names = List.of("127.0.1.1", "127.0.1.2", "127.0.1.3");
@@ -80,20 +91,16 @@ class FoundingTest implements Founding.Servers {
         var node =
                 NodeSettings.of(
                         Path.of("/node"), ConfigFile.parse("", settings), ConfigFile.parse("", ""));
-        var plan = new AtomicReference<>("{\"version\":");
+        String plan = node.recorded().text();
+        var isMended = new AtomicBoolean();
         time.run(
                 () -> {
                     for (String name : names.subList(1, 3)) {
-                        var state =
-                                new NodeState(
-                                        name, names, "", false, false, "", Map.of(), false,
-                                        List.of());
+                        var right = emptyNode(name, names, plan);
+                        var wrong = emptyNode(wrongName.apply(name), names, wrongPlan.apply(plan));
                         Fleet.serveRoutes(
                                 new SimulatedProcess(time, network, name),
-                                (any, reply) ->
-                                        reply.succeedWith(
-                                                state.withPlan(
-                                                        plan.get(), 0, Map.of(), Optional.empty())),
+                                (any, reply) -> reply.succeedWith(isMended.get() ? right : wrong),
                                 Set.of());
                     }
                     var marker = new JoinMarker(new SimulatedDisk(1), () -> node);
@@ -106,10 +113,15 @@ class FoundingTest implements Founding.Servers {
 
                     time.sleep(10 * Timeline.SECOND);
                     assertFalse(runsController);
-                    plan.set(node.recorded().text());
+                    isMended.set(true);
                     time.sleep(10 * Timeline.SECOND);
                     assertTrue(runsController);
                 });
+    }
+
+    private static NodeState emptyNode(String name, List<String> names, String plan) {
+        return new NodeState(name, names, "", false, false, "", Map.of(), false, List.of())
+                .withPlan(plan, 0, Map.of(), Optional.empty());
     }
 
     @Override

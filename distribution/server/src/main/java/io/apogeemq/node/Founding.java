@@ -241,6 +241,12 @@ public final class Founding implements AutoCloseable {
     /** A node whose plan can't be read counts as silent, since that plan may have other controllers. */
     private NodeState stateIn(Response answer, String peer) {
         NodeState state = WireJson.read(answer.body(), NodeState.class);
+        if (!state.name().equals(peer) && node.get().plan().nodes().contains(state.name())) {
+            // Its name has a former address. The node that was meant may have the data.
+            client.disconnect(ClusterPlan.nameServerOf(peer));
+            throw new IllegalStateException(
+                    "'" + state.name() + "' answers in place of '" + peer + "'");
+        }
         try {
             Plan.newestOf(List.of(state));
         } catch (RuntimeException e) {

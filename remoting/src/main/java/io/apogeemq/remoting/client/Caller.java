@@ -15,6 +15,9 @@ public interface Caller extends AutoCloseable {
     /** Sends a request that gets no response. */
     void oneway(String address, RemotingCommand request);
 
+    /** Closes the connection to this address, so that the next request resolves its name again. */
+    default void disconnect(String address) {}
+
     /** A view that signs requests; it shares the connections, and closing it closes them. */
     default Caller signingWith(Credentials credentials) {
         return signingWith(() -> credentials);

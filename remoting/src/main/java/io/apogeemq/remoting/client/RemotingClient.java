@@ -140,6 +140,11 @@ public final class RemotingClient implements Caller {
         return Optional.ofNullable(connections.openConnection(address));
     }
 
+    @Override
+    public void disconnect(String address) {
+        openConnection(address).ifPresent(Connection::close);
+    }
+
     /** Closes every connection; requests in flight fail at once. */
     @Override
     public void close() {

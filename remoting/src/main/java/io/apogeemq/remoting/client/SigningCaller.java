@@ -31,6 +31,11 @@ record SigningCaller(Caller unsigned, Supplier<Credentials> credentials) impleme
     }
 
     @Override
+    public void disconnect(String address) {
+        unsigned.disconnect(address);
+    }
+
+    @Override
     public void close() {
         unsigned.close();
     }
