@@ -19,11 +19,13 @@ final class Candidates {
     private final Clock clock;
     private TermIndex committed = TermIndex.valueOf(0, -1); // guarded by this
     private long committedUntil; // guarded by this
+    private long servedUntil; // guarded by this
     private long leaderUntil; // guarded by this
 
     Candidates(Clock clock) {
         this.clock = clock;
         this.committedUntil = clock.nanoTime();
+        this.servedUntil = committedUntil;
         this.leaderUntil = committedUntil;
     }
 
@@ -39,11 +41,22 @@ final class Candidates {
 
     /** A call of a leader that this member follows. */
     synchronized void heard(AppendEntriesRequestProto append) {
+        onServed();
         leaderUntil = clock.nanoTime();
         if (append.hasPreviousLog()
                 && append.getPreviousLog().getIndex() <= append.getLeaderCommit()) {
             heard(TermIndex.valueOf(append.getPreviousLog()));
         }
+    }
+
+    /** This member leads or follows. */
+    synchronized void onServed() {
+        servedUntil = clock.nanoTime() + MEMORY_NANOS;
+    }
+
+    /** Whether brokers may have acted on this member's history lately, so that no other one should replace it. */
+    synchronized boolean wasServed() {
+        return clock.nanoTime() - servedUntil < 0;
     }
 
     private void heard(TermIndex entry) {

@@ -140,9 +140,7 @@ final class Divergence {
     /** The leader's answer to a follower. It fails unless this member leads. */
     CompletableFuture<byte[]> compare(byte[] question) {
         JsonObject in = WireJson.object(question);
-        JsonObject outline = in.requireObject("history");
-        History history =
-                History.read(outline.requireLong("term"), outline.requireLong("index"), outline);
+        History history = historyIn(in.requireObject("history"));
         long leaderTerm = term();
         boolean wasLeader = isLeader();
         boolean differs =
@@ -160,6 +158,16 @@ final class Divergence {
                     return WireJson.bytes(
                             out -> out.beginObject().member("differs", differs).endObject());
                 });
+    }
+
+    /** Whether a candidate has applied other entries than this member. Release 0.6 sends no outline. */
+    boolean contradicts(String outline) {
+        return !outline.isEmpty()
+                && machine.history().contradicts(historyIn(WireJson.object(outline)));
+    }
+
+    private static History historyIn(JsonObject outline) {
+        return History.read(outline.requireLong("term"), outline.requireLong("index"), outline);
     }
 
     private boolean lacks(long term, long index) {

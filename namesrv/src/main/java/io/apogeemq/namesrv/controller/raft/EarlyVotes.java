@@ -7,17 +7,19 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.LifeCycle;
 
 /**
  * The votes of a member that is being added. Ratis gives none until a leader has told it that it belongs to the group.
  * If the leader stops in the middle of the change, the next one may need those votes, and would never be elected.
  *
- * <p>It follows the rules of Raft: one vote in a term, and only for a log that is as new as its own. A vote raises the
- * term that Ratis keeps on disk, so the member votes in that term only once, and refuses earlier leaders.
+ * <p>It follows the rules of Raft: one vote in a term, and only for a log that is as new as its own. A vote and its
+ * term go into Ratis' own file, so the member votes in that term only once, and refuses earlier leaders.
  *
  * <p>Threads: safe for any thread; waits for the disk.
  */
@@ -56,8 +58,7 @@ final class EarlyVotes {
                                     .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
                                     .setInitializing(true)
                                     .build());
-            // A leader may have called meanwhile.
-            isGranted = self.getInfo().getCurrentTerm() == term && isAsNew(vote);
+            isGranted = store(self, vote);
         }
         return RequestVoteReplyProto.newBuilder()
                 .setServerReply(
@@ -69,6 +70,20 @@ final class EarlyVotes {
                                 .setSuccess(isGranted))
                 .setTerm(self.getInfo().getCurrentTerm())
                 .build();
+    }
+
+    /** Ratis reads the vote at its next start. Until then {@code votedTerm} stands for it. */
+    private boolean store(RaftServer.Division self, RequestVoteRequestProto vote)
+            throws IOException {
+        long term = vote.getCandidateTerm();
+        var candidate = RaftPeerId.valueOf(vote.getServerRequest().getRequestorId());
+        synchronized (self) { // as Ratis does when it stores a leader's term
+            if (self.getInfo().getCurrentTerm() != term || !isAsNew(vote)) {
+                return false; // a leader has called meanwhile
+            }
+            self.getRaftLog().persistMetadata(RaftStorageMetadata.valueOf(term, candidate));
+            return true;
+        }
     }
 
     private boolean isAsNew(RequestVoteRequestProto vote) {

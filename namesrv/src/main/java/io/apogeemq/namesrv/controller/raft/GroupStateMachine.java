@@ -47,6 +47,7 @@ import org.apache.ratis.util.MD5FileUtil;
 final class GroupStateMachine extends BaseStateMachine {
     private final LeaderContact contact;
     private final Consumer<Throwable> onLogFailure;
+    private final Runnable beforeFlush;
     private final SimpleStateMachineStorage snapshots = new SimpleStateMachineStorage();
     private volatile ControllerState state = ControllerState.EMPTY;
     private volatile History history = History.EMPTY;
@@ -56,7 +57,9 @@ final class GroupStateMachine extends BaseStateMachine {
     private volatile Newcomer newcomer;
     private volatile RaftListener listener;
 
-    GroupStateMachine(LeaderContact contact, Consumer<Throwable> onLogFailure) {
+    GroupStateMachine(
+            LeaderContact contact, Consumer<Throwable> onLogFailure, Runnable beforeFlush) {
+        this.beforeFlush = beforeFlush;
         this.onLogFailure = onLogFailure;
         this.contact = contact;
     }
@@ -175,6 +178,12 @@ final class GroupStateMachine extends BaseStateMachine {
         listener.decided(command, before, decision);
         return CompletableFuture.completedFuture(
                 Message.valueOf(ByteString.copyFrom(decision.answer().toJson())));
+    }
+
+    @Override
+    public CompletableFuture<Void> flush(long logIndex) {
+        beforeFlush.run();
+        return CompletableFuture.completedFuture(null);
     }
 
     /** An entry of Ratis itself was applied. */

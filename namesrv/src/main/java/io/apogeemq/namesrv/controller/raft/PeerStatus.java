@@ -48,16 +48,18 @@ record PeerStatus(
         Map<String, PeerStatus> answers = new ConcurrentHashMap<>();
         List<CompletableFuture<Void>> calls = new ArrayList<>();
         for (Map.Entry<String, String> peer : addresses.entrySet()) {
-            var request =
-                    RemotingCommand.request(RequestCode.CONTROLLER_STATUS, CommandHeader.EMPTY);
             calls.add(
-                    client.call(peer.getValue(), request, TIMEOUT)
-                            .thenApply(PeerStatus::read)
+                    ask(client, peer.getValue(), TIMEOUT)
                             .thenAccept(status -> answers.put(peer.getKey(), status))
                             .exceptionally(noAnswer -> null));
         }
         calls.forEach(CompletableFuture::join);
         return answers;
+    }
+
+    static CompletableFuture<PeerStatus> ask(Caller client, String address, Duration timeout) {
+        var request = RemotingCommand.request(RequestCode.CONTROLLER_STATUS, CommandHeader.EMPTY);
+        return client.call(address, request, timeout).thenApply(PeerStatus::read);
     }
 
     private static PeerStatus read(RemotingCommand response) {

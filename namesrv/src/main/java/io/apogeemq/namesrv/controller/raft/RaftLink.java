@@ -2,7 +2,6 @@ package io.apogeemq.namesrv.controller.raft;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
-import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -10,19 +9,16 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.RaftMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -39,7 +35,6 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,12 +48,13 @@ import org.slf4j.LoggerFactory;
 final class RaftLink implements RaftServerRpc, ServerFactory {
     private static final Logger log = LoggerFactory.getLogger(RaftLink.class);
     private static final String PARAMETER = "link";
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration COMPARE_TIMEOUT = Duration.ofSeconds(3); // has a proof of leading
 
-    private final Caller client;
+    /** For a snapshot, which takes several flushes, and a comparison, which may take a proof of leading. */
+    private static final int LONG_CALL_FACTOR = 3;
+
+    private final PeerCalls calls;
     private final RaftConfig config;
-    private final LeaderContact contact;
+    private final LeaderAppends appends;
     private final Newcomer newcomer;
     private final GroupIdentity identity;
     private final Roster roster;
@@ -66,17 +62,15 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     private final EarlyVotes earlyVotes;
     private final Candidates candidates;
     private final Divergence divergence;
-    private final LogThrottle unreachable = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
     private final LogThrottle foreign = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
-    private final Map<RaftPeerId, FollowerInfo> followers = new ConcurrentHashMap<>();
+    private final AtomicBoolean isAppending = new AtomicBoolean();
     private volatile RaftServer server; // null: not started, or closed
-    private volatile RaftLog ownLog; // set before the first call to a follower
     private volatile boolean isDismissed;
 
     RaftLink(
-            Caller client,
+            PeerCalls calls,
             RaftConfig config,
-            LeaderContact contact,
+            LeaderAppends appends,
             Newcomer newcomer,
             GroupIdentity identity,
             Roster roster,
@@ -84,9 +78,9 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             EarlyVotes earlyVotes,
             Candidates candidates,
             Divergence divergence) {
-        this.client = client;
+        this.calls = calls;
         this.config = config;
-        this.contact = contact;
+        this.appends = appends;
         this.newcomer = newcomer;
         this.identity = identity;
         this.roster = roster;
@@ -177,7 +171,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                     ResponseCode.CONTROLLER_INVALID_REQUEST, "this controller is in another group");
         }
         try {
-            answer(receiver, call, request.bodyBytes(), header.isNewcomer())
+            answer(receiver, call, request.bodyBytes(), header)
                     .whenComplete(
                             (response, failure) -> {
                                 if (failure == null) {
@@ -192,15 +186,21 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     }
 
     private CompletableFuture<byte[]> answer(
-            RaftServer receiver, RaftCall call, byte[] body, boolean isCallerNew)
+            RaftServer receiver, RaftCall call, byte[] body, RaftMessageRequestHeader header)
             throws IOException {
         return switch (call) {
             case VOTE -> {
                 var vote = RequestVoteRequestProto.parseFrom(body);
-                if (!mayVote(vote, isCallerNew) || !maySupport(vote)) {
+                requireAddressee(vote.getServerRequest());
+                if (!mayVote(vote, header.isNewcomer()) || !maySupport(vote)) {
                     throw new RequestRefused(
                             ResponseCode.SYSTEM_BUSY,
                             "a member that may have lost its data has no vote");
+                }
+                if (candidates.wasServed() && divergence.contradicts(header.history())) {
+                    throw new RequestRefused(
+                            ResponseCode.SYSTEM_BUSY,
+                            "the candidate lacks decisions that are in use");
                 }
                 yield done(earlyVotes.answer(vote));
             }
@@ -209,19 +209,52 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                 admit(append.getServerRequest(), append.getLeaderTerm());
                 candidates.heard(append);
                 newcomer.onAppend(append);
-                yield receiver.appendEntriesAsync(append).thenApply(MessageLite::toByteArray);
+                yield append(receiver, append).thenApply(MessageLite::toByteArray);
             }
             case SNAPSHOT -> {
                 var snapshot = InstallSnapshotRequestProto.parseFrom(body);
                 admit(snapshot.getServerRequest(), snapshot.getLeaderTerm());
                 yield done(receiver.installSnapshot(snapshot));
             }
-            case START_ELECTION ->
-                    done(
-                            receiver.startLeaderElection(
-                                    StartLeaderElectionRequestProto.parseFrom(body)));
+            case START_ELECTION -> {
+                var start = StartLeaderElectionRequestProto.parseFrom(body);
+                requireAddressee(start.getServerRequest());
+                yield done(receiver.startLeaderElection(start));
+            }
             case COMPARE -> divergence.compare(body);
         };
+    }
+
+    /**
+     * Takes entries of one call at a time. Ratis would queue repeats behind a hung disk without a limit, and takes any
+     * entries for a repeat that begin at the same index, even those of another leader.
+     */
+    private CompletableFuture<AppendEntriesReplyProto> append(
+            RaftServer receiver, AppendEntriesRequestProto request) throws IOException {
+        if (request.getEntriesCount() == 0) {
+            return receiver.appendEntriesAsync(request);
+        }
+        if (!isAppending.compareAndSet(false, true)) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_BUSY, "earlier entries are not flushed yet");
+        }
+        try {
+            return receiver.appendEntriesAsync(request)
+                    .whenComplete((reply, failure) -> isAppending.set(false));
+        } catch (IOException | RuntimeException e) {
+            isAppending.set(false);
+            throw e;
+        }
+    }
+
+    /** Ratis does not check this, and would even answer its own calls after machines have swapped addresses. */
+    private void requireAddressee(RaftRpcRequestProto route) {
+        String id = route.getReplyId().toStringUtf8();
+        if (!id.equals(config.selfId())) {
+            throw new RequestRefused(
+                    ResponseCode.CONTROLLER_INVALID_REQUEST,
+                    "this is controller '" + config.selfId() + "', not '" + id + "'");
+        }
     }
 
     private static CompletableFuture<byte[]> done(MessageLite response) {
@@ -229,15 +262,19 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     }
 
     private void admit(RaftRpcRequestProto route, long leaderTerm) {
+        requireAddressee(route);
         String leader = route.getRequestorId().toStringUtf8();
-        if (!divergence.admits(
-                leader,
-                leaderTerm,
-                question -> send(RaftCall.COMPARE, leader, question, COMPARE_TIMEOUT))) {
+        if (!divergence.admits(leader, leaderTerm, question -> compare(leader, question))) {
             throw new RequestRefused(
                     ResponseCode.SYSTEM_BUSY,
                     "this controller may have decisions that the leader lacks");
         }
+    }
+
+    private CompletableFuture<byte[]> compare(String leader, byte[] question) {
+        var answer = calls.send(RaftCall.COMPARE, leader, question, longTimeout());
+        calls.measure(leader, answer);
+        return answer;
     }
 
     private boolean maySupport(RequestVoteRequestProto vote) {
@@ -260,9 +297,13 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         if (!maySupport(request)) {
             throw new IOException("this controller waits for one that leads or has newer data");
         }
-        var reply =
-                RequestVoteReplyProto.parseFrom(
-                        call(RaftCall.VOTE, request.getServerRequest(), request));
+        String id = request.getServerRequest().getReplyId().toStringUtf8();
+        var answer = calls.send(RaftCall.VOTE, id, request.toByteArray(), calls.timeout());
+        if (request.getPreVote()) {
+            calls.measure(id, answer);
+        }
+        var reply = RequestVoteReplyProto.parseFrom(calls.await(id, answer));
+        calls.requireSender(id, reply.getServerReply());
         if (reply.getShouldShutdown()) {
             isDismissed = true;
         }
@@ -275,124 +316,44 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
             throws IOException {
-        long sentNanos = System.nanoTime();
-        AppendEntriesReplyProto reply =
-                AppendEntriesReplyProto.parseFrom(
-                        call(RaftCall.APPEND, request.getServerRequest(), request));
-        if (reply.getTerm() == request.getLeaderTerm()) {
-            contact.onReply(
-                    request.getServerRequest().getReplyId().toStringUtf8(),
-                    request.getLeaderTerm(),
-                    sentNanos);
-            correctMatchIndex(reply, request.getLeaderCommit());
-        }
-        // A follower with another history may name an index behind the end of this log. Ratis would
-        // wait for that entry, and send nothing even after the follower has been emptied.
-        long end = ownLog.getNextIndex();
-        return reply.getNextIndex() > end ? reply.toBuilder().setNextIndex(end).build() : reply;
-    }
-
-    /**
-     * Ratis learns what a follower has only from answers to new entries, and an idle group has none. So it would send an
-     * emptied or rolled-back follower nothing, and would wait forever for a new member whose answer was lost.
-     */
-    private void correctMatchIndex(AppendEntriesReplyProto reply, long leaderCommit) {
-        FollowerInfo follower =
-                followers.get(RaftPeerId.valueOf(reply.getServerReply().getReplyId()));
-        if (follower == null) {
-            return;
-        }
-        if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
-            // Both have committed these entries, so this commits no further one.
-            follower.updateMatchIndex(Math.min(reply.getFollowerCommit(), leaderCommit));
-        } else if (reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY
-                && reply.getNextIndex()
-                        <= Math.max(follower.getMatchIndex(), RaftLog.LEAST_VALID_LOG_INDEX)) {
-            follower.setSnapshotIndex(RaftLog.INVALID_LOG_INDEX); // the only way to lower it
-        }
+        identity.onLeading();
+        AppendEntriesReplyProto reply = appends.send(request);
+        candidates.onServed();
+        return reply;
     }
 
     @Override
     public LogAppender newLogAppender(
             RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
-        ownLog = leader.getRaftLog();
-        followers.put(follower.getId(), follower);
+        appends.add(follower);
         return ServerFactory.super.newLogAppender(leader, state, follower);
     }
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
             throws IOException {
-        return InstallSnapshotReplyProto.parseFrom(
-                call(RaftCall.SNAPSHOT, request.getServerRequest(), request));
+        identity.onLeading();
+        String id = request.getServerRequest().getReplyId().toStringUtf8();
+        var answer = calls.send(RaftCall.SNAPSHOT, id, request.toByteArray(), longTimeout());
+        var reply = InstallSnapshotReplyProto.parseFrom(calls.await(id, answer));
+        calls.requireSender(id, reply.getServerReply());
+        if (reply.getResult() == InstallSnapshotResult.NOT_LEADER) {
+            appends.onRefusal(id, request.getLeaderTerm(), reply.getTerm());
+        }
+        return reply;
     }
 
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(
             StartLeaderElectionRequestProto request) throws IOException {
-        return StartLeaderElectionReplyProto.parseFrom(
-                call(RaftCall.START_ELECTION, request.getServerRequest(), request));
+        String id = request.getServerRequest().getReplyId().toStringUtf8();
+        var answer =
+                calls.send(RaftCall.START_ELECTION, id, request.toByteArray(), calls.timeout());
+        return StartLeaderElectionReplyProto.parseFrom(calls.await(id, answer));
     }
 
-    private byte[] call(RaftCall call, RaftRpcRequestProto route, MessageLite message)
-            throws IOException {
-        if (call.isFromLeader()) {
-            identity.onLeading();
-        }
-        try {
-            return send(call, route.getReplyId().toStringUtf8(), message.toByteArray(), TIMEOUT)
-                    .get();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof UncheckedIOException refused) {
-                throw refused.getCause();
-            }
-            long suppressed = unreachable.pass();
-            if (suppressed != LogThrottle.SUPPRESSED) {
-                log.warn(
-                        "another controller does not answer: {} suppressed={}",
-                        e.getCause().getMessage(),
-                        suppressed);
-            }
-            throw new IOException(e.getCause().getMessage(), e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted in a call of " + call);
-        }
-    }
-
-    /** Fails with an {@link UncheckedIOException} if the member is unknown or refuses. */
-    private CompletableFuture<byte[]> send(
-            RaftCall call, String id, byte[] body, Duration timeout) {
-        String address = roster.address(id).orElse("");
-        if (address.isEmpty()) {
-            return CompletableFuture.failedFuture(failure("no address of member " + id));
-        }
-        var header = new RaftMessageRequestHeader(call.name(), newcomer.isNew(), identity.origin());
-        return client.call(
-                        address,
-                        RemotingCommand.request(RequestCode.RAFT_MESSAGE, header, body),
-                        timeout)
-                .thenApply(
-                        response -> {
-                            try {
-                                if (response.code() != ResponseCode.SUCCESS) {
-                                    throw failure(
-                                            "member '"
-                                                    + address
-                                                    + "' refused "
-                                                    + call
-                                                    + ": "
-                                                    + response.remark());
-                                }
-                                return response.bodyBytes();
-                            } finally {
-                                response.release();
-                            }
-                        });
-    }
-
-    private static UncheckedIOException failure(String text) {
-        return new UncheckedIOException(new IOException(text));
+    private Duration longTimeout() {
+        return calls.timeout().multipliedBy(LONG_CALL_FACTOR);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.controller.RaftMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -42,7 +42,6 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
@@ -58,8 +57,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftNode implements Consensus {
     private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
-    private static final long PROOF_TIMEOUT_MILLIS = 2_000;
-    private static final long HAND_OVER_MILLIS = 1_000;
     private static final long CHECK_MILLIS = 1_000;
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(15);
 
@@ -72,12 +69,15 @@ public final class RaftNode implements Consensus {
     private final Roster roster;
     private final MemberChanges changes;
     private final Divergence divergence;
+    private final PeerCalls calls;
+    private final LeaderAppends appends;
     private final RaftLink link;
     private final RaftServer server;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong nextCall = new AtomicLong();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final Thread watcher = new Thread(this::watch, "raft-watch");
     private final Thread closer = new Thread(this::closeServer, "raft-close");
 
     /**
@@ -86,17 +86,21 @@ public final class RaftNode implements Consensus {
      * @throws MqException if they can't be read, or the settings contradict them
      */
     public RaftNode(RaftConfig config, Caller client) {
-        this(config, client, Clock.SYSTEM);
+        this(config, client, Clock.SYSTEM, () -> {});
     }
 
-    /** @param clock measures only how long {@link Candidates} remembers */
-    RaftNode(RaftConfig config, Caller client, Clock clock) {
+    /**
+     * @param clock measures only how long {@link Candidates} remembers
+     * @param beforeFlush runs on the thread that writes the log; tests slow the disk with it
+     */
+    RaftNode(RaftConfig config, Caller client, Clock clock, Runnable beforeFlush) {
         this.config = config;
         this.groupId = RaftGroupId.valueOf(idOf(config));
         this.roster = new Roster(config, () -> division().getRaftConf());
         this.contact = new LeaderContact(roster::isMajorityWith);
         this.machine =
-                new GroupStateMachine(contact, cause -> fail("its log can't be written: " + cause));
+                new GroupStateMachine(
+                        contact, cause -> fail("its log can't be written: " + cause), beforeFlush);
         try {
             Path data = dataOf(config);
             Divergence.setAside(config, data);
@@ -112,11 +116,13 @@ public final class RaftNode implements Consensus {
                     .forEach(candidates::heard);
             this.divergence =
                     new Divergence(data, machine, this::division, this::confirmedState, this::fail);
+            this.calls = new PeerCalls(client, roster, this::header, this::division);
+            this.appends = new LeaderAppends(calls, contact, roster, this::division);
             this.link =
                     new RaftLink(
-                            client,
+                            calls,
                             config,
-                            contact,
+                            appends,
                             newcomer,
                             identity,
                             roster,
@@ -174,6 +180,12 @@ public final class RaftNode implements Consensus {
                 .toList();
     }
 
+    private RaftMessageRequestHeader header(RaftCall call) {
+        String history = call == RaftCall.VOTE ? WireJson.text(machine.history()) : "";
+        return new RaftMessageRequestHeader(
+                call.name(), newcomer.isNew(), identity.origin(), history);
+    }
+
     private RaftServer newServer(List<RaftPeer> peers) throws IOException {
         return RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.selfId()))
@@ -209,6 +221,7 @@ public final class RaftNode implements Consensus {
     public void start(RaftListener listener) {
         machine.listen(listener, newcomer);
         try {
+            RatisSettings.useTimeout(server.getDivision(groupId), calls::electionMillis);
             server.start();
             identity.save();
             link.open(server);
@@ -223,17 +236,29 @@ public final class RaftNode implements Consensus {
             log.warn(
                     "this controller is no member of the group; it waits for mqadmin addController");
         }
-        watch();
+        watcher.setDaemon(true);
+        watcher.start();
     }
 
     /** Polls, since Ratis mostly closes itself without telling the state machine. */
     private void watch() {
-        if (isClosed.get()) {
-            return;
+        try {
+            while (!isClosed.get() && !ended.isDone()) {
+                check();
+                Thread.sleep(CHECK_MILLIS);
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            fail("Raft can't be watched: " + e);
         }
+    }
+
+    private void check() {
         if (!division().getInfo().getLifeCycleState().isClosingOrClosed()) {
-            CompletableFuture.delayedExecutor(CHECK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                    .execute(this::watch);
+            calls.probe();
+            RatisThreads.findDead(division())
+                    .ifPresent(name -> fail("Raft's thread " + name + " has died"));
         } else if (link.isDismissed() || !isMember() && !newcomer.isNew()) {
             ended.complete(null);
         } else {
@@ -297,35 +322,7 @@ public final class RaftNode implements Consensus {
         if (isStopping() || !isLeading()) {
             return;
         }
-        // In a quiet group a dead member has the whole log too, so Ratis might choose that one.
-        division().getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
-                .filter(it -> it.getLastRpcElapsedTimeMs() < HAND_OVER_MILLIS)
-                .min(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
-                .ifPresent(it -> handOverTo(RaftPeerId.valueOf(it.getId().getId())));
-    }
-
-    private void handOverTo(RaftPeerId successor) {
-        var request =
-                new TransferLeadershipRequest(
-                        clientId,
-                        server.getId(),
-                        groupId,
-                        nextCall.incrementAndGet(),
-                        successor,
-                        HAND_OVER_MILLIS);
-        try {
-            RaftClientReply reply =
-                    server.transferLeadershipAsync(request)
-                            .orTimeout(2 * HAND_OVER_MILLIS, TimeUnit.MILLISECONDS)
-                            .join();
-            if (!reply.isSuccess()) {
-                throw reply.getException();
-            }
-            log.info("another controller leads now id={}", successor);
-        } catch (IOException | CompletionException e) {
-            log.info(
-                    "no controller has taken over, the others will elect one why={}", e.toString());
-        }
+        appends.successor().ifPresent(it -> LeadTransfer.handOver(division(), it));
     }
 
     private CompletableFuture<Void> asLeader(Supplier<CompletableFuture<Void>> change) {
@@ -346,6 +343,9 @@ public final class RaftNode implements Consensus {
 
     @Override
     public CompletableFuture<Answer> submit(Command command) {
+        if (appends.hasGivenUp()) {
+            return CompletableFuture.failedFuture(notLeader("its disk does not keep up"));
+        }
         if (command instanceof PutPlan && changes.isUnderWay()) {
             // The plan could stop controllers that the change still needs.
             return CompletableFuture.failedFuture(
@@ -400,7 +400,7 @@ public final class RaftNode implements Consensus {
             return CompletableFuture.failedFuture(notLeader("another member leads"));
         }
         return contact.prove(System.nanoTime())
-                .orTimeout(PROOF_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .orTimeout(2 * calls.timeout().toMillis(), TimeUnit.MILLISECONDS)
                 .handle(
                         (proved, failure) -> {
                             if (failure != null || !isLeading()) {
@@ -418,12 +418,14 @@ public final class RaftNode implements Consensus {
     @Override
     public boolean isLeading() {
         DivisionInfo info = division().getInfo();
-        return info.isLeader() && info.isLeaderReady() && !ended.isDone();
+        return info.isLeader() && info.isLeaderReady() && !ended.isDone() && !appends.hasGivenUp();
     }
 
     @Override
     public Optional<String> leaderId() {
-        return Optional.ofNullable(division().getInfo().getLeaderId()).map(RaftPeerId::toString);
+        return Optional.ofNullable(division().getInfo().getLeaderId())
+                .filter(it -> !appends.hasGivenUp())
+                .map(RaftPeerId::toString);
     }
 
     @Override
@@ -436,7 +438,7 @@ public final class RaftNode implements Consensus {
         return division().getInfo().getCurrentTerm();
     }
 
-    private RaftServer.Division division() {
+    RaftServer.Division division() {
         try {
             return server.getDivision(groupId);
         } catch (IOException e) {
@@ -462,6 +464,7 @@ public final class RaftNode implements Consensus {
      */
     boolean close(Duration wait) {
         if (isClosed.compareAndSet(false, true)) {
+            watcher.interrupt();
             closer.setDaemon(true);
             closer.start();
         }

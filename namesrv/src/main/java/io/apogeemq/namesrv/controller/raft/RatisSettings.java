@@ -1,20 +1,34 @@
 package io.apogeemq.namesrv.controller.raft;
 
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** How Ratis is set up for a small state that seldom changes. */
 final class RatisSettings {
-    private static final TimeDuration ELECTION_MIN =
-            TimeDuration.valueOf(300, TimeUnit.MILLISECONDS);
-    private static final TimeDuration ELECTION_MAX =
-            TimeDuration.valueOf(600, TimeUnit.MILLISECONDS);
+    private static final Logger log = LoggerFactory.getLogger(RatisSettings.class);
+    private static final TimeDuration ELECTION_MIN = millis(ElectionTimeout.SHORTEST_MILLIS);
+    private static final TimeDuration ELECTION_MAX = millis(2 * ElectionTimeout.SHORTEST_MILLIS);
+
+    /**
+     * A leader that has lost its majority does not stand for this long, though it may be the only one that can win.
+     * Ratis also steps down after a pause of this length, so it can't be much shorter.
+     */
+    private static final TimeDuration STEP_DOWN_WAIT = millis(3_000);
+
     private static final TimeDuration NEVER = TimeDuration.valueOf(36_500, TimeUnit.DAYS);
     private static final TimeDuration NEW_MEMBER_SILENCE =
             TimeDuration.valueOf(3, TimeUnit.SECONDS);
@@ -47,6 +61,73 @@ final class RatisSettings {
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
         // By default Ratis closes itself after a pause of a minute. Raft is safe after any pause.
         RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, STEP_DOWN_WAIT);
         return properties;
+    }
+
+    /**
+     * Lets Ratis ask for its election timeout each time. Call it before the start. The reflection can go once Ratis has
+     * a way to change the timeouts of a running member.
+     */
+    static void useTimeout(RaftServer.Division self, LongSupplier electionMillis) {
+        try {
+            field(self, "divisionProperties")
+                    .set(
+                            self,
+                            new ChangingTimeouts(
+                                    self.properties(), self.getInfo(), electionMillis));
+            ((AtomicBoolean) field(self, "firstElectionSinceStartup").get(self)).set(false);
+        } catch (ReflectiveOperationException e) {
+            log.warn("the election timeout is fixed, so busy controllers may find no leader", e);
+        }
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
+    private static TimeDuration millis(long millis) {
+        return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
+    }
+
+    private static final class ChangingTimeouts implements DivisionProperties {
+        private final DivisionProperties fixed;
+        private final DivisionInfo info;
+        private final LongSupplier electionMillis;
+
+        /** Ratis reads the minimum and then the maximum, and its thread dies if the second is less. */
+        private final ThreadLocal<Long> lastMinimum = ThreadLocal.withInitial(() -> 0L);
+
+        ChangingTimeouts(DivisionProperties fixed, DivisionInfo info, LongSupplier electionMillis) {
+            this.fixed = fixed;
+            this.info = info;
+            this.electionMillis = electionMillis;
+        }
+
+        /** A leader derives the pace of its heartbeats from it, and leases wait for those. */
+        @Override
+        public TimeDuration minRpcTimeout() {
+            long minimum =
+                    info.isLeader() ? ElectionTimeout.SHORTEST_MILLIS : electionMillis.getAsLong();
+            lastMinimum.set(minimum);
+            return millis(minimum);
+        }
+
+        @Override
+        public TimeDuration maxRpcTimeout() {
+            return millis(Math.max(2 * electionMillis.getAsLong(), lastMinimum.get()));
+        }
+
+        @Override
+        public TimeDuration rpcSleepTime() {
+            return fixed.rpcSleepTime();
+        }
+
+        @Override
+        public TimeDuration rpcSlownessTimeout() {
+            return fixed.rpcSlownessTimeout();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.controller.raft;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,19 +68,30 @@ final class Roster {
         return Optional.ofNullable(listed.getOrDefault(id, learned.get(id)));
     }
 
-    /** Whether these and this member are a majority; during a change, both before and after it. */
-    boolean isMajorityWith(Set<String> others) {
-        RaftConfiguration now = logged.get();
-        return isMajority(others, now.getCurrentPeers())
-                && (now.getPreviousPeers().isEmpty() || isMajority(others, now.getPreviousPeers()));
+    /** The ids of the other members; during a change, both before and after it. */
+    Set<String> others() {
+        Set<String> ids = new HashSet<>();
+        logged.get().getAllPeers().forEach(peer -> ids.add(peer.getId().toString()));
+        ids.remove(config.selfId());
+        return ids;
     }
 
-    private boolean isMajority(Set<String> others, Collection<RaftPeer> voters) {
-        long votes =
-                voters.stream()
-                        .map(peer -> peer.getId().toString())
-                        .filter(id -> id.equals(config.selfId()) || others.contains(id))
-                        .count();
-        return 2 * votes > voters.size();
+    /** Whether these and this member are a majority. */
+    boolean isMajorityWith(Set<String> others) {
+        Set<String> ids = new HashSet<>(others);
+        ids.add(config.selfId());
+        return isMajority(ids);
+    }
+
+    /** During a change, they must be one both before and after it. */
+    boolean isMajority(Set<String> ids) {
+        RaftConfiguration now = logged.get();
+        return isMajority(ids, now.getCurrentPeers())
+                && (now.getPreviousPeers().isEmpty() || isMajority(ids, now.getPreviousPeers()));
+    }
+
+    private static boolean isMajority(Set<String> ids, Collection<RaftPeer> voters) {
+        return 2 * voters.stream().filter(it -> ids.contains(it.getId().toString())).count()
+                > voters.size();
     }
 }

@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.controller.raft;
 
 import static io.apogeemq.common.Deadlines.awaitServers;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -128,6 +129,26 @@ abstract class RaftGroupFixture {
                                         .submit(new ApplyBrokerId("c", brokerName, 1, "code"))
                                         .get(5, TimeUnit.SECONDS),
                         Answer::isSuccess);
+    }
+
+    void startThree() {
+        choosePorts(3);
+        peers.keySet().forEach(this::start);
+        commit("a");
+        awaitVoters();
+    }
+
+    /** Waits until all running members name one leader and have its state. */
+    void awaitAgreement() {
+        await().atMost(LONG)
+                .untilAsserted(
+                        () -> {
+                            String leader = leaderId();
+                            for (RaftMember member : running.values()) {
+                                assertEquals(Optional.of(leader), member.node.leaderId());
+                                assertEquals(running.get(leader).node.state(), member.node.state());
+                            }
+                        });
     }
 
     ControllerState stoppedSingleMember() {

@@ -20,13 +20,20 @@ import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -42,9 +49,18 @@ final class RaftMember implements AutoCloseable {
     private volatile BiPredicate<String, LogEntryProto> isWithheld = (to, entry) -> false;
     private final CompletableFuture<Void> withheld = new CompletableFuture<>();
     private final AtomicLong skippedNanos = new AtomicLong();
-    private volatile Predicate<String> hearsCandidate = id -> true;
     private volatile boolean isMute;
     private volatile boolean isCutOff;
+    private volatile LongSupplier callMillis = () -> 0;
+    private volatile long flushMillis;
+    private volatile Predicate<String> losesCall = address -> false;
+    private volatile Predicate<String> losesAnswer = address -> false;
+    private volatile UnaryOperator<String> names = address -> address;
+    private final Map<String, String> connected = new ConcurrentHashMap<>();
+
+    /** Term and id of each leader that has called it. */
+    final Set<Map.Entry<Long, String>> leaders = ConcurrentHashMap.newKeySet();
+
     final RaftNode node;
 
     RaftMember(RaftConfig config) {
@@ -52,7 +68,7 @@ final class RaftMember implements AutoCloseable {
                 new RemotingClient(
                         ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE);
         try {
-            node = new RaftNode(config, new LossyCaller(), new SkippingClock());
+            node = new RaftNode(config, new LossyCaller(), new SkippingClock(), this::awaitDisk);
         } catch (MqException e) {
             closeThreads();
             throw e;
@@ -126,18 +142,57 @@ final class RaftMember implements AutoCloseable {
         skippedNanos.addAndGet(time.toNanos());
     }
 
-    /** Requests for its vote are lost, unless the candidate's id passes this test. */
-    void hearCandidates(Predicate<String> ids) {
-        hearsCandidate = ids;
+    /** Each of its calls takes this much longer. */
+    void delayCalls(LongSupplier millis) {
+        callMillis = millis;
     }
 
-    private boolean isOfUnheardCandidate(RemotingCommand request) throws IOException {
-        return request.fields().stringOr("call", "").equals(RaftCall.VOTE.name())
-                && !hearsCandidate.test(
-                        RequestVoteRequestProto.parseFrom(request.bodyBytes())
-                                .getServerRequest()
-                                .getRequestorId()
-                                .toStringUtf8());
+    /** Each flush of its log or of a vote takes this long, also one that has begun. */
+    void delayFlushes(long millis) {
+        flushMillis = millis;
+    }
+
+    /** Calls, or only their answers, are lost if the address passes the test. */
+    void lose(Predicate<String> calls, Predicate<String> answers) {
+        losesCall = calls;
+        losesAnswer = answers;
+    }
+
+    /** Where new connections lead. As with DNS, open ones stay as they are. */
+    void resolve(UnaryOperator<String> addresses) {
+        names = addresses;
+    }
+
+    void dropConnections() {
+        connected.clear();
+    }
+
+    private void awaitDisk() {
+        long start = System.nanoTime();
+        while (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) < flushMillis) {
+            LockSupport.parkNanos(10_000_000);
+        }
+    }
+
+    /** Ratis flushes a vote under its lock, and has no hook there. */
+    private void awaitDiskForVote(RemotingCommand request) throws IOException {
+        if (flushMillis > 0
+                && request.fields().stringOr("call", "").equals(RaftCall.VOTE.name())
+                && !RequestVoteRequestProto.parseFrom(request.bodyBytes()).getPreVote()) {
+            synchronized (node.division()) {
+                awaitDisk();
+            }
+        }
+    }
+
+    private void noteLeader(RemotingCommand request) throws IOException {
+        if (request.fields().stringOr("call", "").equals(RaftCall.APPEND.name())) {
+            var append = AppendEntriesRequestProto.parseFrom(request.bodyBytes());
+            leaders.add(
+                    Map.entry(
+                            append.getLeaderTerm(),
+                            append.getServerRequest().getRequestorId().toStringUtf8()));
+        }
     }
 
     /** Calls fail in both directions. */
@@ -146,9 +201,11 @@ final class RaftMember implements AutoCloseable {
     }
 
     private void serve(RemotingCommand request, Reply reply) throws IOException {
-        if (isCutOff || isOfUnheardCandidate(request)) {
+        if (isCutOff) {
             reply.fail(ResponseCode.SYSTEM_BUSY, "cut off");
         } else {
+            noteLeader(request);
+            awaitDiskForVote(request);
             node.serve(request, reply);
         }
     }
@@ -169,7 +226,41 @@ final class RaftMember implements AutoCloseable {
         @Override
         public CompletableFuture<RemotingCommand> call(
                 String address, RemotingCommand request, Duration timeout) {
-            if (isCutOff || isMute) {
+            long delay = callMillis.getAsLong();
+            if (delay == 0) {
+                return callNow(address, request, timeout);
+            }
+            var answer = new CompletableFuture<RemotingCommand>();
+            Runnable call =
+                    () ->
+                            callNow(address, request, timeout)
+                                    .whenComplete(
+                                            (response, failure) ->
+                                                    settle(answer, response, failure));
+            CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(call);
+            return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        }
+
+        private static void settle(
+                CompletableFuture<RemotingCommand> answer,
+                RemotingCommand response,
+                Throwable failure) {
+            if (failure != null) {
+                answer.completeExceptionally(failure);
+            } else if (!answer.complete(response)) {
+                response.release();
+            }
+        }
+
+        @Override
+        public void disconnect(String address) {
+            connected.remove(address);
+        }
+
+        private CompletableFuture<RemotingCommand> callNow(
+                String address, RemotingCommand request, Duration timeout) {
+            if (isCutOff || isMute || losesCall.test(address)) {
                 return CompletableFuture.failedFuture(new TimeoutException("lost"));
             }
             if (carriesWithheldEntry(address, request)) {
@@ -178,10 +269,11 @@ final class RaftMember implements AutoCloseable {
             }
             boolean isLost =
                     request.code() == RequestCode.RAFT_MESSAGE
-                            && answersToLoss.decrementAndGet() == 0;
+                            && (answersToLoss.decrementAndGet() == 0 || losesAnswer.test(address));
             // A member that starts asks only once, and must not take a slow one for a dead one.
             boolean isStatus = request.code() == RequestCode.CONTROLLER_STATUS;
-            return client.call(address, request, isStatus ? RaftGroupFixture.LONG : timeout)
+            String reached = connected.computeIfAbsent(address, names);
+            return client.call(reached, request, isStatus ? RaftGroupFixture.LONG : timeout)
                     .thenApply(
                             response -> {
                                 if (isLost) {
@@ -205,6 +297,7 @@ final class RaftMember implements AutoCloseable {
 
     @Override
     public void close() {
+        flushMillis = 0;
         server.close();
         node.close();
         closeThreads();

@@ -9,6 +9,7 @@ import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -86,6 +87,46 @@ class RaftNodeTest extends RaftGroupFixture {
 
         commit("b");
         assertEquals(2, confirmedState().groups().size());
+    }
+
+    @Test
+    void membersFindEachOtherAfterTheirNamesLedToTheWrongOnes() {
+        startThree();
+        List<String> addresses = List.copyOf(peers.values());
+        for (RaftMember member : running.values()) {
+            member.resolve(address -> addresses.get((addresses.indexOf(address) + 1) % 3));
+            member.dropConnections();
+        }
+        await().during(Duration.ofSeconds(1))
+                .atMost(LONG)
+                .until(() -> running.values().stream().noneMatch(it -> it.node.isLeading()));
+
+        running.values().forEach(it -> it.resolve(address -> address));
+
+        commit("b");
+        awaitAgreement();
+    }
+
+    @Test
+    void aMemberEndsIfAThreadOfRatisHasDied() {
+        choosePorts(3);
+        start("n0");
+        RaftNode node = running.get("n0").node;
+
+        await().atMost(LONG)
+                .until(
+                        () -> {
+                            Thread[] threads = new Thread[64];
+                            Arrays.stream(
+                                            threads,
+                                            0,
+                                            node.division().getThreadGroup().enumerate(threads))
+                                    .filter(it -> it.getName().contains("FollowerState"))
+                                    .forEach(Thread::interrupt);
+                            return node.ended().isDone();
+                        });
+
+        assertFails("FollowerState", node.ended());
     }
 
     @Test

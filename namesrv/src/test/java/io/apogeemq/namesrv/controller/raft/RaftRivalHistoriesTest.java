@@ -7,6 +7,7 @@ import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import java.io.IOException;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,10 +28,31 @@ class RaftRivalHistoriesTest extends RaftRollbackFixture {
         PAIR.forEach(this::start);
         ControllerState served = write("new", 0, 2);
 
-        startTheThird();
+        start("n2");
 
         assertEquals(served, awaitOneState());
         assertGoesOnWithout("n0");
+    }
+
+    @Test
+    void aStallOfTheLeaderDoesNotLetTheOtherHistoryWin() throws IOException {
+        stopAndCopyThePair();
+        peers.keySet().forEach(this::start);
+        write("lost", 2, 1);
+        stopAndRollBackThePair();
+        PAIR.forEach(this::start);
+        ControllerState served = write("new", 0, 1);
+        PAIR.forEach(id -> running.get(id).mute(true));
+        await().atMost(LONG)
+                .until(() -> running.values().stream().noneMatch(it -> it.node.isLeading()));
+
+        start("n2");
+        await().during(Duration.ofSeconds(3))
+                .atMost(LONG)
+                .until(() -> !running.get("n2").node.division().getInfo().isLeader());
+        PAIR.forEach(id -> running.get(id).mute(false));
+
+        assertEquals(served, awaitOneState());
     }
 
     @Test
@@ -81,7 +103,7 @@ class RaftRivalHistoriesTest extends RaftRollbackFixture {
         PAIR.forEach(this::start);
         ControllerState served = write("new", 0, 2);
 
-        startTheThird();
+        start("n2");
 
         assertEquals(served, awaitOneState());
         assertKeepsItsOldData("n2", "lost0");
@@ -96,7 +118,7 @@ class RaftRivalHistoriesTest extends RaftRollbackFixture {
         PAIR.forEach(this::start);
         ControllerState served = write("new", 0, 0);
 
-        startTheThird();
+        start("n2");
 
         assertEquals(served, awaitOneState());
         assertKeepsItsOldData("n2", "before-n2");

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -33,28 +32,6 @@ abstract class RaftRollbackFixture extends RaftGroupFixture {
             commit(prefix + i);
         }
         return awaitOneState();
-    }
-
-    /**
-     * Starts n2 beside a pair that serves. A stall can cost the pair its leader, and then either history may win. So the
-     * pair hears n2's requests for votes only while it has one.
-     */
-    void startTheThird() {
-        List<RaftMember> pair = PAIR.stream().map(running::get).toList();
-        for (RaftMember member : pair) {
-            member.hearCandidates(
-                    id -> !id.equals("n2") || pair.stream().anyMatch(RaftRollbackFixture::serves));
-        }
-        start("n2");
-    }
-
-    private static boolean serves(RaftMember member) {
-        return member.node.isLeading()
-                && member.node
-                        .confirmedState()
-                        .handle((state, failure) -> failure == null)
-                        .completeOnTimeout(false, 200, TimeUnit.MILLISECONDS)
-                        .join();
     }
 
     void restartAll() {

@@ -77,7 +77,7 @@ class RaftRollbackTest extends RaftRollbackFixture {
         PAIR.forEach(this::start);
         ControllerState served = write("new", newTerms, newCommands);
 
-        startTheThird();
+        start("n2");
 
         assertEquals(served, awaitOneState());
         assertEquals(List.of("n2"), membersThatGaveUp());
