@@ -18,6 +18,7 @@ import io.apogeemq.monitoring.MetricSource;
 import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.monitoring.PlanMetrics;
 import io.apogeemq.namesrv.NamesrvServer;
+import io.apogeemq.namesrv.route.PeerWatch;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.DataOwner;
 import io.apogeemq.node.Founding;
@@ -180,8 +181,10 @@ public final class NodeMain implements ServerProgram {
         var requests =
                 new NodeRequests(founding, watch, mover, brokers::roomBytes, brokers::logBytes);
         nameServer.answerForNode(requests::serve, node.plan().brokerNames());
+        Optional<PeerWatch> peers = Optional.empty();
         if (!watch.isRemoved()) { // or no master would register with it
             nameServer.start();
+            peers = Optional.of(nameServer.watchPeers(Machine.of(loops), requests::surroundings));
         }
         controller.start().ifPresent(warn);
         founding.start();
@@ -211,7 +214,8 @@ public final class NodeMain implements ServerProgram {
                         watch,
                         loops,
                         () -> monitoring.awaitBalancers(parts.hurried()),
-                        metrics::add)
+                        metrics::add,
+                        peers)
                 .ifPresent(lines::add);
         startConsole(parts, watch, loops).ifPresent(lines::add);
         monitoring.watch(
@@ -238,7 +242,8 @@ public final class NodeMain implements ServerProgram {
             PlanWatch watch,
             EventLoops loops,
             Runnable awaitBalancers,
-            Consumer<MetricSource> report) {
+            Consumer<MetricSource> report,
+            Optional<PeerWatch> peers) {
         NodeSettings node = watch.settings();
         ConfigValues shared = node.shared();
         if (!GrpcKeys.hasPort(shared)) {
@@ -267,7 +272,8 @@ public final class NodeMain implements ServerProgram {
                 false,
                 loops,
                 awaitBalancers,
-                report);
+                report,
+                peers);
         return Optional.of(
                 "gRPC endpoint: " + ClusterPlan.inUrl(node.name()) + ':' + GrpcKeys.port(shared));
     }

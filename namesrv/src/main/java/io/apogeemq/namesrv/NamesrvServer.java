@@ -20,6 +20,7 @@ import io.apogeemq.namesrv.route.BrokerLiveness;
 import io.apogeemq.namesrv.route.ClusterProcessor;
 import io.apogeemq.namesrv.route.LifeCheck;
 import io.apogeemq.namesrv.route.LivenessProcessor;
+import io.apogeemq.namesrv.route.PeerWatch;
 import io.apogeemq.namesrv.route.RegisterProcessor;
 import io.apogeemq.namesrv.route.RegistryLimits;
 import io.apogeemq.namesrv.route.RegistryThread;
@@ -33,7 +34,6 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.AccessRequests;
-import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ExporterKeys;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.PortUnavailable;
@@ -93,6 +93,7 @@ public final class NamesrvServer implements AutoCloseable {
     private record Part(String name, Runnable stop) {}
 
     private volatile Set<String> setsOfNode = Set.of();
+    private volatile Optional<PeerWatch> peers = Optional.empty();
 
     /** Creates a name server that is not started. */
     public NamesrvServer(NamesrvConfig config, EventLoops loops) {
@@ -113,6 +114,17 @@ public final class NamesrvServer implements AutoCloseable {
     public void answerForNode(RequestProcessor requests, Set<String> brokerNames) {
         node = requests;
         setsOfNode = brokerNames;
+    }
+
+    /** Lets the name server of a node compare itself with the others, until it is closed. Call after the start. */
+    public PeerWatch watchPeers(Machine machine, Supplier<PeerWatch.Surroundings> around) {
+        peers =
+                Optional.of(
+                        part(
+                                "peers",
+                                new PeerWatch(running.routes(), machine, around)::start,
+                                PeerWatch::close));
+        return peers.get();
     }
 
     private static void refuseForNode(RemotingCommand request, Reply reply) {
@@ -191,7 +203,8 @@ public final class NamesrvServer implements AutoCloseable {
                         "server",
                         () -> listen(requests, registry, admin, departures),
                         NamesrvServer::stopServing);
-        config.externalServer().ifPresent(external -> startExternalPort(external, requests));
+        config.externalServer()
+                .ifPresent(external -> startExternalPort(external, requests, routes));
         departures.checkEvery(config.scanInterval());
         Optional<ControllerServer> controller =
                 config.hasController()
@@ -203,7 +216,8 @@ public final class NamesrvServer implements AutoCloseable {
     }
 
     /** It has a thread of its own for lists, so that strangers can't fill the queue of administrators. */
-    private void startExternalPort(ServerConfig external, NamesrvRequests requests) {
+    private void startExternalPort(
+            ServerConfig external, NamesrvRequests requests, RouteTable routes) {
         BoundedExecutor lists =
                 part(
                         "external-lists",
@@ -215,7 +229,7 @@ public final class NamesrvServer implements AutoCloseable {
                 "external-server",
                 () -> {
                     var listening =
-                            new RemotingServer(external, loops, table, ConnectionListener.NONE);
+                            new RemotingServer(external, loops, table, routes.clientListener());
                     try {
                         listening.start();
                     } catch (PortUnavailable e) {
@@ -256,7 +270,7 @@ public final class NamesrvServer implements AutoCloseable {
         Health own =
                 now.lookups().isWaitingForBrokers()
                         ? Health.notReady("waiting for brokers to register (needWaitForService)")
-                        : Health.ready("name server");
+                        : peers.flatMap(PeerWatch::health).orElse(Health.ready("name server"));
         // A controller that was removed from its group stops, and the name server goes on.
         return now.controller()
                 .filter(controller -> !controller.ended().isDone())

@@ -5,14 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.common.Deadlines;
 import io.apogeemq.common.MissedDeadline;
+import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.namesrv.route.PeerWatch;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.machine.ForwardingMachine;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
@@ -32,6 +36,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /** A name server on a free port with a manual clock, and a client connected to it. */
 final class RunningNamesrv implements AutoCloseable {
@@ -57,6 +62,27 @@ final class RunningNamesrv implements AutoCloseable {
 
     ManualClock clock() {
         return clock;
+    }
+
+    /** Makes it the name server of a node, whose turns come quickly and leave {@link #clock} alone. */
+    void watch(String peer, String... sets) {
+        var turns = new ManualClock();
+        Machine quick =
+                new ForwardingMachine(Machine.of(loops, turns)) {
+                    @Override
+                    public Loop loop(String name, Loop.Turn turn, Consumer<Throwable> onFailure) {
+                        return super.loop(
+                                name,
+                                () -> {
+                                    turns.advance(Duration.ofSeconds(1));
+                                    return turn.take() / 20;
+                                },
+                                onFailure);
+                    }
+                };
+        server.watchPeers(
+                quick,
+                () -> new PeerWatch.Surroundings("self", List.of(peer), List.of(), Set.of(sets)));
     }
 
     Health health() {

@@ -92,6 +92,14 @@ public final class Gateway implements AutoCloseable {
         return shared.map(it -> it.address().getPort());
     }
 
+    /** Sends its clients away and refuses new ones, or takes them again. From one thread, once it serves. Never blocks. */
+    public void setServing(boolean serves) {
+        if (serves == port.isRefusing()) {
+            port.setRefusing(!serves);
+            server.join().setServing(serves, port.thread());
+        }
+    }
+
     private void closePorts() {
         port.close();
         shared.ifPresent(GrpcPort::close);

@@ -269,6 +269,16 @@ final class GatewayServer {
                 });
     }
 
+    /** @param timer a thread that no disk can block */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    void setServing(boolean serves, EventLoop timer) {
+        if (serves) {
+            peers.takeClients();
+        } else {
+            timer.schedule(peers.sendAway(), DRAIN.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
     GatewayUsage usage() {
         return new GatewayUsage(peers.count(), peers.bytesInUse(), peers.refusedCalls());
     }

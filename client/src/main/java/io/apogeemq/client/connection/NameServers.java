@@ -6,6 +6,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.route.NodeLookup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +115,11 @@ public final class NameServers {
         }
 
         private void judge(int index, RemotingCommand response, long began) {
-            if (response.code() == ResponseCode.SUCCESS) {
+            if (response.fields().booleanOr(NodeLookup.CUT_OFF, false)) {
+                dropRefusal();
+                refusal = response; // it counts only if no other answers
+                leave(index, "its node is cut off from the others", began);
+            } else if (response.code() == ResponseCode.SUCCESS) {
                 dropRefusal();
                 prefer(index);
                 answer.complete(response);

@@ -14,7 +14,15 @@ import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.error.ErrorCategory;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.route.NodeLookup;
+import io.apogeemq.remoting.protocol.route.QueueData;
+import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.RemotingServer;
+import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -110,6 +118,34 @@ class RouteCacheTest {
             one.answerHeld("orders");
 
             assertEquals("orders", second.get(PATIENCE.toSeconds(), SECONDS).topic());
+        }
+    }
+
+    @Test
+    void takesTheRouteOfACutOffNodeOnlyIfNoOtherAnswers() throws Exception {
+        byte[] stale =
+                TopicRouteData.of(List.of(new QueueData(a.name(), 1, 1, 6, 0)), List.of(a.data()))
+                        .toJson();
+        var table =
+                ProcessorTable.builder()
+                        .on(
+                                RequestCode.GET_ROUTEINFO_BY_TOPIC,
+                                (any, reply) ->
+                                        reply.succeed(
+                                                out -> out.put(NodeLookup.CUT_OFF, true), stale))
+                        .build();
+        try (var cutOff =
+                new RemotingServer(ServerConfig.onPort(0), loops, table, ConnectionListener.NONE)) {
+            cutOff.start();
+            try (ClientConnections connections =
+                    connect(one.address() + ";127.0.0.1:" + cutOff.port())) {
+                one.refuseWith(ResponseCode.SYSTEM_ERROR);
+                assertEquals(1, connections.routes().route("first").get().publishQueues().size());
+
+                one.refuseWith(0);
+                one.addTopic("second", 4, a);
+                assertEquals(4, connections.routes().route("second").get().publishQueues().size());
+            }
         }
     }
 

@@ -21,6 +21,7 @@ import io.apogeemq.grpc.Gateway;
 import io.apogeemq.grpc.message.Times;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.server.GrpcStart;
+import io.grpc.ConnectivityState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Messages that a push consumer works on while its gateway stops or its master hands over. */
 @Live
@@ -111,6 +114,42 @@ class MovingClientsTest {
                 }
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AUTO,false", "AUTO,true", "NIO,true"})
+    void aGatewaySendsItsClientsAwayAndTakesThemAgain(
+            EventLoops.Transport transport, boolean isStuck) {
+        try (var cluster = new GatewayCluster(directory, Credentials.NONE);
+                var loops = new EventLoops("sick-io", 1, transport)) {
+            loops.separateRouting();
+            BrokerServer broker = cluster.master("a");
+            cluster.topic("T", 1, broker);
+            var disk = new CompletableFuture<Void>();
+            try (Gateway gateway = GrpcStart.open(broker, loops);
+                    var client = new Stubs(gateway)) {
+                gateway.start().join();
+                client.send(message("T", "before"));
+                try {
+                    if (isStuck) {
+                        loops.group().execute(disk::join);
+                    }
+                    gateway.setServing(false);
+                    awaitState(client, ConnectivityState.TRANSIENT_FAILURE);
+                } finally {
+                    disk.complete(null);
+                }
+
+                gateway.setServing(true);
+                awaitState(client, ConnectivityState.READY);
+                client.send(message("T", "after"));
+                cluster.awaitStored("T", 2);
+            }
+        }
+    }
+
+    private static void awaitState(Stubs client, ConnectivityState state) {
+        Deadline.await(() -> client.channel.getState(true) == state, () -> "not " + state);
     }
 
     private static void sendThroughAStop(BrokerServer broker, Stubs after, String topic) {

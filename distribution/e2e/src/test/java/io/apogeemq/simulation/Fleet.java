@@ -94,7 +94,8 @@ final class Fleet implements AutoCloseable {
     }
 
     /** @param node answers for the node of this NameServer */
-    static void serveRoutes(SimulatedProcess process, RequestProcessor node, Set<String> awaited) {
+    static RouteTable serveRoutes(
+            SimulatedProcess process, RequestProcessor node, Set<String> awaited) {
         var registry = new RegistryThread(process.scheduler("registry"));
         var liveness = new BrokerLiveness(process);
         var routes = new RouteTable(liveness, RegistryLimits.forHeap(1L << 28));
@@ -127,13 +128,15 @@ final class Fleet implements AutoCloseable {
                         .on(RequestCode.PUT_PLAN, node)
                         .on(
                                 RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER,
-                                new TopicListProcessor(routes, () -> RouteRules.DEFAULT)::all)
+                                new TopicListProcessor(routes, () -> RouteRules.DEFAULT)::all,
+                                process.workers("lists", 1, 256))
                         .on(
                                 RequestCode.DELETE_TOPIC_IN_NAMESRV,
                                 new RouteAdminProcessor(routes)::deleteTopic)
                         .build();
         var departures = new BrokerDepartures(routes, liveness, registry);
         process.server(ServerConfig.onPort(NameServer.PORT), table, departures).start();
+        return routes;
     }
 
     private static KvConfigs noConfigs() {

@@ -6,6 +6,7 @@ import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.namesrv.route.PeerWatch;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Founding;
 import io.apogeemq.node.JoinMarker;
@@ -90,6 +91,7 @@ final class NodeHost implements Founding.Servers {
     private SimulatedProcess process; // null while it is down
     private PlanWatch watch; // null while it is down
     private NodeBrokers brokers; // null until they are started
+    private PeerWatch peers; // of its last run
     private boolean isMounted = true;
     private boolean hasServed;
     private boolean hasEnded;
@@ -254,6 +256,10 @@ final class NodeHost implements Founding.Servers {
         }
     }
 
+    PeerWatch peers() {
+        return peers;
+    }
+
     boolean isMounted() {
         return isMounted;
     }
@@ -313,7 +319,8 @@ final class NodeHost implements Founding.Servers {
         var requests =
                 new NodeRequests(founding, watch, mover, brokers::roomBytes, brokers::logBytes);
         if (!watch.isRemoved()) {
-            Fleet.serveRoutes(in, requests::serve, plan().now().brokerNames());
+            var routes = Fleet.serveRoutes(in, requests::serve, plan().now().brokerNames());
+            peers = new PeerWatch(routes, in, requests::surroundings).start();
         }
         mayFound = false;
         runController(hasControllerData());

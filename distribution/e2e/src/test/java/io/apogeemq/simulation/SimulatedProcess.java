@@ -359,7 +359,11 @@ final class SimulatedProcess implements Machine, Clock {
                 network.listen(
                         SimulatedProcess.this,
                         address,
-                        socket -> connections.add(new SimulatedConnection(socket, table, told)));
+                        socket -> {
+                            var accepted = new SimulatedConnection(socket, table, told);
+                            connections.add(accepted);
+                            told.onOpen(accepted);
+                        });
             }
 
             @Override

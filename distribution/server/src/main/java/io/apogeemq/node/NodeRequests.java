@@ -1,5 +1,6 @@
 package io.apogeemq.node;
 
+import io.apogeemq.namesrv.route.PeerWatch;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
@@ -21,6 +22,21 @@ public record NodeRequests(
         Mover mover,
         LongSupplier roomBytes,
         Supplier<Map<String, Long>> logBytes) {
+
+    /** Whom the node's NameServer compares itself with. Never blocks. */
+    public PeerWatch.Surroundings surroundings() {
+        NodeSettings node = watch.settings();
+        ClusterPlan plan = node.plan();
+        boolean isMember = founding.health().isEmpty() && !watch.isRemoved();
+        return new PeerWatch.Surroundings(
+                node.name(),
+                plan.nodes().stream()
+                        .filter(it -> isMember && !it.equals(node.name()))
+                        .map(ClusterPlan::nameServerOf)
+                        .toList(),
+                plan.controllerNodes().stream().map(ClusterPlan::controllerOf).toList(),
+                plan.brokerNames());
+    }
 
     /** GET_NODE_STATE (30430), FOUND_CLUSTER (30431) and PUT_PLAN (30435). */
     public void serve(RemotingCommand request, Reply reply) {

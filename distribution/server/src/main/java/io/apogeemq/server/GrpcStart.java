@@ -11,6 +11,7 @@ import io.apogeemq.grpc.GatewayConfig;
 import io.apogeemq.grpc.GatewayUsage;
 import io.apogeemq.grpc.cluster.BrokerTrust.Demand;
 import io.apogeemq.monitoring.MetricSource;
+import io.apogeemq.namesrv.route.PeerWatch;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -95,7 +96,8 @@ public final class GrpcStart {
             boolean authorizes,
             EventLoops loops,
             Runnable awaitBalancers,
-            Consumer<MetricSource> report) {
+            Consumer<MetricSource> report,
+            Optional<PeerWatch> node) {
         String bindAddress = values.text(BrokerConfigKeys.BIND_ADDRESS);
         int sharedPort = values.intOf(ProxyKeys.SHARED_PORT);
         Demand withoutRules = authenticates ? Demand.AUTHENTICATION : Demand.NOTHING;
@@ -113,6 +115,7 @@ public final class GrpcStart {
                         authorizes ? Demand.AUTHORIZATION : withoutRules);
         Gateway gateway = parts.add(new Gateway(config, loops));
         gateway.start().join();
+        node.ifPresent(it -> it.steer(gateway::setServing));
         stayForClients(parts, gateway, awaitBalancers);
         report.accept(metrics(gateway));
         List<String> lines = new ArrayList<>();

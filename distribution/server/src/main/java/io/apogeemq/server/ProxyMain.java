@@ -121,7 +121,8 @@ public final class ProxyMain implements ServerProgram {
                         authorizes,
                         loops,
                         () -> monitoring.awaitBalancers(start.parts().hurried()),
-                        metrics -> monitoring.watch(() -> Health.ready("serving gRPC"), metrics)));
+                        metrics -> monitoring.watch(() -> Health.ready("serving gRPC"), metrics),
+                        Optional.empty()));
         start.parts().add(monitoring::beginStop);
         lines.add(bootLine());
         return lines;

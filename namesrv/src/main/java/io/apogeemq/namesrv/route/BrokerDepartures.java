@@ -42,10 +42,13 @@ public final class BrokerDepartures implements ConnectionListener {
     }
 
     @Override
-    public void onOpen(Connection connection) {}
+    public void onOpen(Connection connection) {
+        routes.clients().onOpen(connection);
+    }
 
     @Override
     public void onClose(Connection connection) {
+        routes.clients().onClose(connection);
         // Queued after pending registrations of this connection, so that none outlives it.
         registry.executeAlways(() -> removeAll(connection));
     }

@@ -1,11 +1,14 @@
 package io.apogeemq.namesrv.route;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
@@ -20,6 +23,9 @@ import java.util.function.Predicate;
  * refreshes.
  */
 public final class BrokerLiveness {
+    /** Our brokers send a heartbeat every two seconds. */
+    private static final Duration HEARD_WITHIN = Duration.ofSeconds(5);
+
     private final Clock clock;
     private final ConcurrentMap<BrokerAddress, LiveBroker> brokers = new ConcurrentHashMap<>();
     private final DepartedNames departed;
@@ -57,6 +63,15 @@ public final class BrokerLiveness {
     /** The brokers with this name. */
     List<LiveBroker> members(String brokerName) {
         return those(broker -> broker.brokerName().equals(brokerName));
+    }
+
+    /** The masters that were heard in the last seconds, by broker name. */
+    Map<String, LiveBroker> heardMasters() {
+        long since = clock.nanoTime() - HEARD_WITHIN.toNanos();
+        Map<String, LiveBroker> masters = new TreeMap<>();
+        those(it -> it.brokerId() == BrokerData.MASTER_ID && it.isHeardSince(since))
+                .forEach(it -> masters.put(it.brokerName(), it));
+        return masters;
     }
 
     /** The time since the last call. */

@@ -7,9 +7,13 @@ import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.inspect.WaitingBroker;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
+import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
+import io.apogeemq.remoting.protocol.route.BrokerData;
+import io.apogeemq.remoting.protocol.route.NodeLookup;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.vitals.RecentReports;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -37,12 +41,22 @@ public final class ClusterProcessor {
 
     /** GET_BROKER_CLUSTER_INFO (106). */
     public void clusterInfo(RemotingCommand request, Reply reply) {
-        clusterInfo(reply, AddressKind.askedFor(request));
+        AddressKind addresses = AddressKind.askedFor(request);
+        if (request.fields().booleanOr(NodeLookup.OWN, false)) {
+            reply.succeed(PeerView.headerOf(routes), own(addresses).toJson());
+        } else {
+            clusterInfo(reply, addresses);
+        }
+    }
+
+    private ClusterInfo own(AddressKind addresses) {
+        return routes.snapshot().showing(addresses).clusterInfo();
     }
 
     /** The same with these addresses. */
+    @SuppressWarnings("FutureReturnValueIgnored")
     public void clusterInfo(Reply reply, AddressKind addresses) {
-        reply.succeedWith(routes.snapshot().showing(addresses).clusterInfo());
+        routes.borrowed().clusterInfo(own(addresses), addresses).thenAccept(reply::succeedWith);
     }
 
     /** GET_GONE_BROKERS (30087). */
@@ -73,14 +87,26 @@ public final class ClusterProcessor {
     }
 
     /** The same with these addresses. */
+    @SuppressWarnings("FutureReturnValueIgnored")
     public void memberGroup(RemotingCommand request, Reply reply, AddressKind addresses) {
         BrokerNameHeader header = request.fields().as(BrokerNameHeader.class);
-        SortedMap<Long, String> members =
-                routes.snapshot()
-                        .showing(addresses)
-                        .group(header.brokerName())
-                        .map(group -> group.data().brokerAddrs())
-                        .orElseGet(TreeMap::new);
+        String set = header.brokerName();
+        if (routes.borrowed().lenders().containsKey(set)) {
+            routes.borrowed()
+                    .clusterInfo(own(addresses), addresses)
+                    .thenApply(it -> Optional.ofNullable(it.brokerAddrTable().get(set)))
+                    .thenAccept(it -> sendMembers(reply, header, it));
+        } else {
+            sendMembers(
+                    reply,
+                    header,
+                    routes.snapshot().showing(addresses).group(set).map(BrokerGroup::data));
+        }
+    }
+
+    private static void sendMembers(
+            Reply reply, BrokerNameHeader header, Optional<BrokerData> set) {
+        SortedMap<Long, String> members = set.map(BrokerData::brokerAddrs).orElseGet(TreeMap::new);
         reply.succeedWith(
                 new BrokerMemberGroup(header.clusterName(), header.brokerName(), members));
     }

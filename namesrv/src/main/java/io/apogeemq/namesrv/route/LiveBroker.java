@@ -93,6 +93,10 @@ final class LiveBroker {
         lastHeardNanos = nowNanos;
     }
 
+    boolean isHeardSince(long nanos) {
+        return lastHeardNanos - nanos >= 0;
+    }
+
     boolean isSilent(long nowNanos) {
         return nowNanos - lastHeardNanos > TimeUnit.NANOSECONDS.convert(timeout);
     }

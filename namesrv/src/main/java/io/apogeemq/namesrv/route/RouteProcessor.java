@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -69,6 +70,7 @@ public final class RouteProcessor implements RequestProcessor {
         RouteSnapshot now = routes.snapshot();
         if (clock.nanoTime() - startNanos > TIME_TO_REGISTER.toNanos()
                 || awaited.stream()
+                        .filter(it -> !routes.borrowed().lenders().containsKey(it))
                         .allMatch(it -> now.group(it).filter(BrokerGroup::hasMaster).isPresent())) {
             awaited = Set.of();
         }
@@ -102,6 +104,7 @@ public final class RouteProcessor implements RequestProcessor {
         route(request, reply, addresses, awaited.isEmpty() ? 0 : clock.nanoTime());
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored")
     private void route(
             RemotingCommand request, Reply reply, AddressKind addresses, long sinceNanos) {
         GetRouteInfoRequestHeader header = GetRouteInfoRequestHeader.read(request.fields());
@@ -113,22 +116,49 @@ public final class RouteProcessor implements RequestProcessor {
         RouteRules current = rules.get();
         requireTimeToRegister(current);
         RouteSnapshot snapshot = routes.snapshot().showing(addresses);
-        TopicPlacement topic =
-                snapshot.topics()
-                        .find(header.topic())
-                        .orElseThrow(() -> notFound(header.topic(), snapshot));
-        boolean wantsStandardJson =
+        Optional<TopicPlacement> topic = snapshot.topics().find(header.topic());
+        boolean isStandard =
                 header.acceptStandardJsonOnly()
                         || request.version() >= FIRST_VERSION_WITH_STANDARD_JSON;
         RouteView view = view(header.topic(), current);
-        byte[] body;
-        if (header.zoneMode() && !header.zoneName().isEmpty()) {
-            TopicRouteData route = inZone(snapshot.route(topic, view), header.zoneName());
-            body = wantsStandardJson ? route.toJson() : route.toBareKeyJson();
-        } else {
-            body = RouteJson.of(topic, snapshot, view, wantsStandardJson);
+        BorrowedRoutes borrowed = routes.borrowed().forAnswerTo(request);
+        if (borrowed.isEmpty() && !wantsZone(header) && topic.isPresent()) {
+            routes.clients()
+                    .sendRoute(reply, RouteJson.of(topic.get(), snapshot, view, isStandard));
+            return;
         }
-        reply.succeed(null, body);
+        if (borrowed.isEmpty() && topic.isEmpty()) {
+            throw notFound(header.topic(), snapshot);
+        }
+        TopicRouteData own =
+                topic.map(it -> snapshot.route(it, view))
+                        .orElseGet(
+                                () ->
+                                        new TopicRouteData(
+                                                view.orderConf(),
+                                                List.of(),
+                                                List.of(),
+                                                Map.of(),
+                                                Map.of()));
+        borrowed.route(header.topic(), own, addresses)
+                .thenAccept(it -> answer(reply, header, it, isStandard));
+    }
+
+    private void answer(
+            Reply reply,
+            GetRouteInfoRequestHeader header,
+            TopicRouteData whole,
+            boolean isStandard) {
+        if (whole.queueDatas().isEmpty()) {
+            reply.fail(notFound(header.topic(), routes.snapshot()));
+            return;
+        }
+        TopicRouteData route = wantsZone(header) ? inZone(whole, header.zoneName()) : whole;
+        routes.clients().sendRoute(reply, isStandard ? route.toJson() : route.toBareKeyJson());
+    }
+
+    private static boolean wantsZone(GetRouteInfoRequestHeader header) {
+        return header.zoneMode() && !header.zoneName().isEmpty();
     }
 
     /** Whether routes are held back while brokers register. */

@@ -8,6 +8,7 @@ import io.apogeemq.remoting.protocol.inspect.WaitingBroker;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
+import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.transport.Connection;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,6 +40,11 @@ public final class RouteTable {
 
     private volatile RouteSnapshot snapshot = RouteSnapshot.EMPTY; // written by: registry
 
+    // written by: peers, on a node
+    private final ClientDismissal clients = new ClientDismissal();
+    private volatile BorrowedRoutes borrowed = BorrowedRoutes.NONE;
+    private volatile boolean isTroubled;
+
     /** Without brokers. */
     public RouteTable(BrokerLiveness liveness, RegistryLimits limits) {
         this.liveness = liveness;
@@ -48,6 +54,35 @@ public final class RouteTable {
 
     RouteSnapshot snapshot() {
         return snapshot;
+    }
+
+    BrokerLiveness liveness() {
+        return liveness;
+    }
+
+    ClientDismissal clients() {
+        return clients;
+    }
+
+    /** For a port at which no broker registers. */
+    public ConnectionListener clientListener() {
+        return clients;
+    }
+
+    BorrowedRoutes borrowed() {
+        return borrowed;
+    }
+
+    void borrow(BorrowedRoutes now) {
+        borrowed = now;
+    }
+
+    boolean isTroubled() {
+        return isTroubled;
+    }
+
+    void setTroubled(boolean now) {
+        isTroubled = now;
     }
 
     /** Counts brokers and topics. */
@@ -74,6 +109,7 @@ public final class RouteTable {
         return new GoneBrokers(
                 liveness.departed().all().stream()
                         .filter(it -> now.group(it.brokerName()).isEmpty())
+                        .filter(it -> !borrowed.lenders().containsKey(it.brokerName()))
                         .toList(),
                 waiting,
                 liveness.departed().retired(),

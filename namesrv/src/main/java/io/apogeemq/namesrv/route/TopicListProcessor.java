@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -35,7 +36,7 @@ public final class TopicListProcessor {
     /** GET_ALL_TOPIC_LIST_FROM_NAMESERVER (206). */
     public void all(RemotingCommand request, Reply reply) {
         require(rules.get().enableAllTopicList(), "enableAllTopicList");
-        answer(reply, topic -> true);
+        answer(request, reply, topic -> true);
     }
 
     /** GET_TOPICS_BY_CLUSTER (224); an unknown cluster has none. */
@@ -44,7 +45,10 @@ public final class TopicListProcessor {
         String cluster = request.fields().as(GetTopicsByClusterRequestHeader.class).cluster();
         Set<String> brokerNames =
                 new HashSet<>(routes.snapshot().clusters().getOrDefault(cluster, List.of()));
-        answer(reply, topic -> topic.brokerNames().stream().anyMatch(brokerNames::contains));
+        answer(
+                request,
+                reply,
+                topic -> topic.brokerNames().stream().anyMatch(brokerNames::contains));
     }
 
     /**
@@ -64,6 +68,7 @@ public final class TopicListProcessor {
                             names.add(cluster);
                             names.addAll(brokerNames);
                         });
+        names.addAll(routes.borrowed().lenders().keySet());
         String someBroker =
                 snapshot.groups().values().stream()
                         .findFirst()
@@ -74,26 +79,27 @@ public final class TopicListProcessor {
 
     /** GET_UNIT_TOPIC_LIST (311). */
     public void units(RemotingCommand request, Reply reply) {
-        answerByFlag(reply, flag -> (flag & TopicConfig.UNIT) != 0);
+        answerByFlag(request, reply, flag -> (flag & TopicConfig.UNIT) != 0);
     }
 
     /** GET_HAS_UNIT_SUB_TOPIC_LIST (312). */
     public void withUnitSubscription(RemotingCommand request, Reply reply) {
-        answerByFlag(reply, flag -> (flag & TopicConfig.UNIT_SUBSCRIPTION) != 0);
+        answerByFlag(request, reply, flag -> (flag & TopicConfig.UNIT_SUBSCRIPTION) != 0);
     }
 
     /** GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST (313). */
     public void withUnitSubscriptionOnly(RemotingCommand request, Reply reply) {
         answerByFlag(
+                request,
                 reply,
                 flag ->
                         (flag & TopicConfig.UNIT_SUBSCRIPTION) != 0
                                 && (flag & TopicConfig.UNIT) == 0);
     }
 
-    private void answerByFlag(Reply reply, IntPredicate wanted) {
+    private void answerByFlag(RemotingCommand request, Reply reply, IntPredicate wanted) {
         require(rules.get().enableTopicList(), "enableTopicList");
-        answer(reply, topic -> wanted.test(topic.topicSysFlag()));
+        answer(request, reply, topic -> wanted.test(topic.topicSysFlag()));
     }
 
     private static void require(boolean isEnabled, String key) {
@@ -103,7 +109,17 @@ public final class TopicListProcessor {
         }
     }
 
-    private void answer(Reply reply, Predicate<TopicPlacement> wanted) {
-        reply.succeedWith(TopicList.of(routes.snapshot().topicNames(wanted)));
+    private void answer(RemotingCommand request, Reply reply, Predicate<TopicPlacement> wanted) {
+        Map<String, List<String>> lent = routes.borrowed().forAnswerTo(request).topics(request);
+        Set<String> names =
+                routes.snapshot()
+                        .topicNames(
+                                wanted.and(
+                                        it ->
+                                                lent.isEmpty()
+                                                        || !lent.keySet()
+                                                                .containsAll(it.brokerNames())));
+        lent.values().forEach(names::addAll);
+        reply.succeedWith(TopicList.of(names));
     }
 }

@@ -15,7 +15,12 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
+import io.netty.channel.unix.Socket;
+import io.netty.channel.unix.UnixChannel;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -148,6 +153,20 @@ public final class Channels {
                                 new Bootstrap()
                                         .group(thread)
                                         .channelFactory((ChannelFactory<Channel>) () -> channel));
+    }
+
+    /** Ends a connection for its peer, also while its io thread is stuck. Any thread. */
+    public static void sever(Channel channel) {
+        try {
+            if (channel instanceof UnixChannel unix && unix.fd() instanceof Socket socket) {
+                socket.shutdown();
+            } else if (channel.unsafe() instanceof NioUnsafe nio
+                    && nio.ch() instanceof SocketChannel socket) {
+                socket.shutdownOutput().shutdownInput();
+            }
+        } catch (IOException e) {
+            // It is closed already.
+        }
     }
 
     /** Whether it takes a file descriptor. */

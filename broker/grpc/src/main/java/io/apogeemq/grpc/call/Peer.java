@@ -9,6 +9,7 @@ import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.remoting.balancer.Balancers;
 import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.inspect.Refused.Subject;
+import io.apogeemq.remoting.transport.Channels;
 import io.grpc.Metadata;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -173,6 +174,17 @@ final class Peer {
         if (channel.isRegistered()) {
             ioThread().execute(work);
         }
+    }
+
+    /** gRPC answers a close with GOAWAY, and lets the open calls finish. */
+    void sendAway() {
+        channel.close();
+        endWaitingCalls();
+    }
+
+    /** Callable from any thread. */
+    void sever() {
+        Channels.sever(channel);
     }
 
     void endWaitingCalls() {

@@ -14,6 +14,7 @@ import io.grpc.ServerTransportFilter;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.net.SocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +51,7 @@ public final class Peers {
     private final ConcurrentMap<String, Long> refusedCalls = new ConcurrentHashMap<>(); // by code
     private final Set<CompletableFuture<Void>> unsettled = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
+    private volatile boolean isSendingAway;
 
     /**
      * @param workers for work that is too long for an io thread
@@ -103,15 +105,30 @@ public final class Peers {
         isStopping = true;
     }
 
+    /** Treats the clients as a stop does, until {@link #takeClients}. Returns what ends the connections that stay. */
+    public Runnable sendAway() {
+        isSendingAway = true;
+        List<Peer> leaving = List.copyOf(open.values());
+        leaving.forEach(peer -> peer.inItsThread(peer::sendAway));
+        return () -> (isSendingAway ? open.values() : leaving).forEach(Peer::sever);
+    }
+
+    public void takeClients() {
+        isSendingAway = false;
+    }
+
     boolean isStopping() {
-        return isStopping;
+        return isStopping || isSendingAway;
     }
 
     /** Returns what to run when the masters have answered the last requests of a client. */
     Runnable expectSettlement() {
         var settled = new CompletableFuture<Void>();
         unsettled.add(settled);
-        return () -> settled.complete(null);
+        return () -> {
+            unsettled.remove(settled);
+            settled.complete(null);
+        };
     }
 
     /** Completes when that is so for all clients that have left since {@link #beginStop}. */

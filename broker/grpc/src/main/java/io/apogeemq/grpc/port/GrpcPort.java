@@ -13,6 +13,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -36,6 +37,7 @@ public final class GrpcPort implements AutoCloseable {
 
     private final LogThrottle rejections = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
     private volatile Consumer<Channel> receiver; // null until connections are accepted
+    private volatile boolean isRefusing;
 
     /**
      * @param setting that has the port
@@ -65,6 +67,20 @@ public final class GrpcPort implements AutoCloseable {
     public void accept(Consumer<Channel> next) {
         receiver = next;
         listening.config().setAutoRead(true);
+    }
+
+    /** Whether each new connection is closed at once. */
+    public boolean isRefusing() {
+        return isRefusing;
+    }
+
+    public void setRefusing(boolean refuses) {
+        isRefusing = refuses;
+    }
+
+    /** The thread that accepts. */
+    public EventLoop thread() {
+        return listening.eventLoop();
     }
 
     /** Stops listening; accepted connections stay open. */
@@ -104,7 +120,7 @@ public final class GrpcPort implements AutoCloseable {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             Channel accepted = (Channel) message;
-            if (loops.areAllHung()) {
+            if (isRefusing || loops.areAllHung()) {
                 accepted.unsafe().closeForcibly();
             } else if (loops.balancers().lacksHeader(accepted)) {
                 accepted.config().setAllocator(loops.allocator());

@@ -1,0 +1,146 @@
+package io.apogeemq.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.route.NodeLookup;
+import io.apogeemq.remoting.protocol.topic.TopicHeader;
+import io.apogeemq.remoting.server.Health;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the NameServer of a node tells clients while it can't hear other nodes. */
+@GateOnly
+class CutOffRoutesTest {
+    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, false);
+
+    /** The leader of the controllers is at an end of two of these links. */
+    @ParameterizedTest
+    @CsvSource({"1,2,3,true", "2,3,1,true", "3,1,2,true", "1,2,3,false"})
+    void bothEndsOfABrokenLinkNameTheMastersThatTheThirdHears(
+            int one, int other, int third, boolean isBothWays) {
+        play(
+                it -> {
+                    cut(it, one, other, isBothWays, 30);
+                    it.pass(15);
+
+                    assertEquals(3, masters(it, third).size());
+                    assertEquals(masters(it, third), masters(it, one));
+                    assertEquals(masters(it, third), masters(it, other));
+                    assertEquals("", reason(it, third));
+                    assertTrue(
+                            (reason(it, one) + reason(it, other)).contains("can't reach a master"));
+                    it.pass(15);
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeThatIsCutOffServesOnlyItsMachineForAMinute(boolean isBothWays) {
+        play(
+                it -> {
+                    cut(it, 1, 2, isBothWays, 75);
+                    cut(it, 1, 3, isBothWays, 75);
+                    it.pass(10);
+
+                    assertTrue(lookUp(it.cluster.client()).isEmpty());
+                    assertTrue(reason(it, 1).contains("cut off"));
+                    var tool =
+                            new SimulatedProcess(
+                                    it.cluster.time, it.cluster.network, NodeCluster.nameOf(1));
+                    assertTrue(
+                            lookUp(new RoutedClient(it.cluster.time, it.cluster.network, tool))
+                                    .isPresent());
+                    it.pass(60);
+                    assertTrue(isMarked(it));
+                    assertEquals("", reason(it, 2) + reason(it, 3));
+                    it.pass(20);
+                    assertFalse(isMarked(it));
+                });
+    }
+
+    @Test
+    void theLastNodeServesIfItSawTheOthersEnd() {
+        play(
+                it -> {
+                    it.cluster.hosts.get(1).kill();
+                    requireUndisturbed(it);
+                    it.cluster.hosts.get(2).stop();
+                    requireUndisturbed(it);
+                });
+    }
+
+    @Test
+    void oneVanishedNodeOrALonelyStartSendsNobodyAway() {
+        play(
+                it -> {
+                    it.cluster.hosts.get(1).cutPower();
+                    requireUndisturbed(it);
+                    it.cluster.hosts.get(2).cutPower();
+                    it.cluster.hosts.get(0).kill();
+                    it.cluster.hosts.get(0).start();
+                    it.pass(5);
+                    requireUndisturbed(it);
+                });
+    }
+
+    private static void play(Consumer<NodeScenario> script) {
+        NodeScenario.play(
+                THREE,
+                it -> {
+                    it.pass(5);
+                    script.accept(it);
+                    it.startAll();
+                    assertTrue(it.operator.awaitWhole(120));
+                });
+    }
+
+    private static void requireUndisturbed(NodeScenario it) {
+        for (int second = 0; second < 15; second++) {
+            it.pass(1);
+            assertEquals("", reason(it, 1));
+        }
+        assertFalse(isMarked(it));
+    }
+
+    private static void cut(NodeScenario it, int from, int to, boolean isBothWays, int seconds) {
+        it.cluster.network.cut(
+                NodeCluster.nameOf(from), NodeCluster.nameOf(to), seconds * Timeline.SECOND);
+        if (isBothWays) {
+            cut(it, to, from, false, seconds);
+        }
+    }
+
+    private static String reason(NodeScenario it, int node) {
+        return it.cluster.hosts.get(node - 1).peers().health().map(Health::reason).orElse("");
+    }
+
+    private static List<String> masters(NodeScenario it, int node) {
+        return RoutedClient.masters(it.cluster.client().route(nameServer(node), NodeHost.CLUSTER));
+    }
+
+    private static boolean isMarked(NodeScenario it) {
+        return lookUp(it.cluster.client()).orElseThrow().fields().has(NodeLookup.CUT_OFF);
+    }
+
+    private static Optional<RemotingCommand> lookUp(RoutedClient client) {
+        return client.call(
+                nameServer(1),
+                RequestCode.GET_ROUTEINFO_BY_TOPIC,
+                new TopicHeader(NodeHost.CLUSTER));
+    }
+
+    private static String nameServer(int node) {
+        return ClusterPlan.nameServerOf(NodeCluster.nameOf(node));
+    }
+}
