@@ -8,6 +8,7 @@ import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
+import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Replica;
@@ -32,14 +33,13 @@ record NodeSurvey(
         Map<String, Boolean> nameServers,
         Map<String, Group> sets,
         Map<String, Integer> minCopies,
-        Optional<Plan> plan) {
+        Optional<Plan> plan,
+        List<SickNode> sickNodes) {
 
     static NodeSurvey take(AdminClient admin, String controller, Optional<Plan> plan) {
-        Map<String, Group> sets =
-                new TreeMap<>(
-                        admin.controllers()
-                                .groups(controller, List.of(SyncStateData.ALL_NAMES))
-                                .replicasInfoTable());
+        SyncStateData elections =
+                admin.controllers().groups(controller, List.of(SyncStateData.ALL_NAMES));
+        Map<String, Group> sets = new TreeMap<>(elections.replicasInfoTable());
         List<String> peers =
                 Stream.of(admin.controllers().metadata(controller).peers().split(";"))
                         .map(peer -> peer.substring(peer.indexOf(':') + 1))
@@ -58,7 +58,8 @@ record NodeSurvey(
                         it -> knowsMasters(inspections.brokersAt(it), sets)),
                 sets,
                 minCopies,
-                plan);
+                plan,
+                elections.sickNodes());
     }
 
     static boolean canVote(ControllerMetadataResponseHeader controller) {
@@ -95,6 +96,12 @@ record NodeSurvey(
      */
     List<String> gaps(List<String> nodes) {
         List<String> gaps = new ArrayList<>();
+        sickNodes.forEach(
+                it ->
+                        gaps.add(
+                                "the node "
+                                        + it.name()
+                                        + " does not keep up with the others; see 'mqadmin doctor'"));
         failing(controllers)
                 .forEach(
                         it ->
@@ -193,6 +200,7 @@ record NodeSurvey(
                                             it ->
                                                     follows(set, it)
                                                             && stays(it)
+                                                            && !isSick(it)
                                                             && !isThere.test(it))
                                     .count();
                     if (set.masterEpoch() == 0) {
@@ -225,6 +233,12 @@ record NodeSurvey(
         return next.contains(node)
                 && plan.now().controllerNodes().containsAll(next)
                 && 2 * left <= next.size();
+    }
+
+    /** In an idle set it may still count as in sync. */
+    private boolean isSick(Replica member) {
+        return sickNodes.stream()
+                .anyMatch(it -> it.isConfirmed() && it.name().equals(host(member.brokerAddress())));
     }
 
     /** A member that the plan has dropped stops by itself. */

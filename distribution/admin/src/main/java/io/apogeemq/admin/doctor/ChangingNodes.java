@@ -27,6 +27,8 @@ public final class ChangingNodes {
 
     private static final Set<Kind> PASSING =
             Set.of(
+                    Kind.NODE_SICK,
+                    Kind.LINK_BROKEN,
                     Kind.NAMESERVER_UNREACHABLE,
                     Kind.NAMESERVERS_DISAGREE,
                     Kind.BROKER_UNREACHABLE,

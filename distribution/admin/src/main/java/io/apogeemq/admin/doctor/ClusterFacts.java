@@ -1,11 +1,19 @@
 package io.apogeemq.admin.doctor;
 
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Registry;
+import io.apogeemq.remoting.protocol.controller.SickNode;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the servers of a cluster answered. Immutable.
@@ -22,6 +30,7 @@ record ClusterFacts(
         List<ClosedTopics.Facts> closedTopics,
         List<AccessFacts> access,
         VitalFacts vitals,
+        NodeContacts contacts,
         List<UnlikeUsers.Facts> users,
         List<OldPasswords.Server> administrators,
         long nowMillis) {
@@ -32,6 +41,41 @@ record ClusterFacts(
 
     List<Quorum> controllers() {
         return topology.controllers();
+    }
+
+    /** What the leaders of the controllers have told. */
+    Stream<SyncStateData> elections() {
+        return controllers().stream().flatMap(it -> it.elections().answer().stream());
+    }
+
+    Optional<SyncStateData.Group> group(String set) {
+        return elections()
+                .flatMap(it -> Stream.ofNullable(it.replicasInfoTable().get(set)))
+                .findFirst();
+    }
+
+    List<SickNode> sickNodes() {
+        return elections().flatMap(it -> it.sickNodes().stream()).toList();
+    }
+
+    /** Whether the controllers have another master for the set of this broker, or none. */
+    boolean isReplaced(About broker) {
+        return group(broker.brokerName())
+                .filter(it -> !it.masterAddress().equals(broker.address()))
+                .isPresent();
+    }
+
+    /** Those of which any server answers. */
+    Set<String> answeringHosts() {
+        List<Asked<?>> all = new ArrayList<>(registry().answers());
+        all.addAll(topology.settings());
+        all.addAll(contacts.brokers().values());
+        controllers().forEach(it -> all.addAll(it.members()));
+        Set<String> hosts = new HashSet<>(contacts.lists().keySet());
+        all.stream()
+                .filter(it -> !it.isSilent())
+                .forEach(it -> hosts.add(NodeLayout.hostOf(it.server())));
+        return hosts;
     }
 
     /** The members of each broker name, the master first. */

@@ -74,10 +74,14 @@ public final class ClusterSurvey {
     private long membersAskedNanos; // guarded by this
 
     public ClusterSurvey(AdminClient client, Fanout fanout) {
+        this(client, fanout, Asked.TIMEOUT);
+    }
+
+    private ClusterSurvey(AdminClient client, Fanout fanout, Duration timeout) {
         this.client = client;
         this.fanout = fanout;
-        this.admin = AdminClient.over(client.connections(), Asked.TIMEOUT);
-        this.inspections = new Inspections(client.connections(), Asked.TIMEOUT);
+        this.admin = AdminClient.over(client.connections(), timeout);
+        this.inspections = new Inspections(client.connections(), timeout);
         this.clock = client.connections().clock();
         this.controllers = new ControllerSurvey(admin, fanout);
         this.membersAskedNanos = clock.nanoTime();
@@ -173,16 +177,39 @@ public final class ClusterSurvey {
                         it -> broker(it, topology.settings().get(nodes.indexOf(it)), hasSeveral));
         var guards = new AccessSurvey(admin, inspections, fanout);
         List<AccessFacts> access = guards.access(topology, brokers);
+        VitalFacts vitals = vitals(access);
         return new ClusterFacts(
                 topology,
                 brokers,
                 new ClosedClusterSurvey(inspections).gather(topology.registry()),
                 ClosedTopics.ask(topology.registry(), brokers, admin, inspections, fanout),
                 access,
-                vitals(access),
+                vitals,
+                NodeContacts.ask(topology, vitals, inspections, fanout),
                 guards.users(brokers, access),
                 guards.administrators(topology, access),
                 clock.millis());
+    }
+
+    ClusterSurvey withTimeout(Duration timeout) {
+        return new ClusterSurvey(client, fanout, timeout);
+    }
+
+    /** Those of these servers that answer one request, if only with a refusal. */
+    List<About> answering(List<About> servers) {
+        return fanout.each(servers, it -> Optional.of(it).filter(this::answers)).stream()
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private boolean answers(About server) {
+        String address = server.address();
+        // A broker's status needs its disk, so one that hangs is not taken for slow.
+        Supplier<?> question =
+                server.brokerName().isEmpty()
+                        ? () -> inspections.brokersAt(address)
+                        : () -> status(admin, address);
+        return !Asked.of(address, question).isSilent();
     }
 
     void pause(Duration time) {

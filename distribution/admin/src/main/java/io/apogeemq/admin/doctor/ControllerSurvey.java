@@ -27,6 +27,14 @@ import java.util.stream.Stream;
  * <p>Threads: safe for any thread but io threads. Errors: a failure is one of the answers.
  */
 final class ControllerSurvey {
+    /** A leader that is cut off or hangs may not know that a later term has another. */
+    private static final Comparator<ControllerMetadataResponseHeader> BEST_INFORMED =
+            Comparator.comparing(
+                            (ControllerMetadataResponseHeader it) ->
+                                    !it.controllerLeaderAddress().isEmpty())
+                    .thenComparingLong(ControllerMetadataResponseHeader::term)
+                    .thenComparing(ControllerMetadataResponseHeader::isLeader);
+
     private final AdminClient admin;
 
     private final Fanout fanout;
@@ -112,7 +120,7 @@ final class ControllerSurvey {
         var asked =
                 members.stream()
                         .filter(it -> it.answer().isPresent())
-                        .max(Comparator.comparing(it -> it.answer().orElseThrow().isLeader()))
+                        .max(Comparator.comparing(it -> it.answer().orElseThrow(), BEST_INFORMED))
                         .orElse(members.get(0));
         return new Quorum(
                 members, asked.then(() -> admin.controllers().groups(asked.server(), brokerNames)));

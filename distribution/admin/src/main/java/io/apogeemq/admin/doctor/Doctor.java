@@ -1,8 +1,13 @@
 package io.apogeemq.admin.doctor;
 
 import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Diagnosis;
+import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.remoting.protocol.inspect.Refused;
 import java.time.Duration;
@@ -52,6 +57,9 @@ public final class Doctor {
     /** Within this time, a member or controller that a plan moves has handed over or connected. */
     private static final Duration STEP_TIME = Duration.ofSeconds(3);
 
+    /** For a server that has missed the usual timeout. */
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(10);
+
     private final ClusterSurvey survey;
     private final Check refusals;
 
@@ -83,9 +91,21 @@ public final class Doctor {
     private Diagnosis look() {
         ClusterFacts cluster = survey.gather();
         Findings findings = new Findings();
+        ClusterSurvey patient = survey.withTimeout(LONG_TIMEOUT);
+        List<About> slow = patient.answering(cluster.vitals().timedOut());
+        for (About server : slow) {
+            findings.add(
+                    Finding.of(Kind.SERVER_SLOW, Severity.NOTE, server)
+                            .millis("timeoutMillis", Asked.TIMEOUT.toMillis()));
+        }
+        return judge(slow.isEmpty() ? cluster : patient.gather(), findings);
+    }
+
+    private Diagnosis judge(ClusterFacts cluster, Findings findings) {
         refusals.run(cluster, findings);
         CHECKS.forEach(check -> check.run(cluster, findings));
         ChangingNodes.report(cluster, findings);
+        SickNodes.report(cluster, findings);
         DownNodes.report(cluster, findings);
         return findings.diagnosis(survey.nameServers());
     }

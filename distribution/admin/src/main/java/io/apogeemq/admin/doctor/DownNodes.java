@@ -1,26 +1,22 @@
 package io.apogeemq.admin.doctor;
 
 import io.apogeemq.admin.finding.About;
-import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
-import io.apogeemq.admin.operation.SettingValue;
 import io.apogeemq.node.ClusterPlan;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Nodes of which no server answers. It runs last, and takes the place of the findings that only follow from them. */
 final class DownNodes {
     /** What a replica set answers while it lacks a master or copies. */
-    private static final Set<String> REFUSALS =
+    static final Set<String> REFUSALS =
             Set.of("SERVICE_NOT_AVAILABLE", "SLAVE_NOT_AVAILABLE", "FLUSH_SLAVE_TIMEOUT");
 
     private final ClusterFacts cluster;
@@ -33,7 +29,7 @@ final class DownNodes {
         this.cluster = cluster;
         this.layout = layout;
         this.problems = new TreeMap<>(cluster.topology().silentNodes());
-        Set<String> answering = answeringHosts(cluster);
+        Set<String> answering = cluster.answeringHosts();
         problems.keySet().removeAll(answering);
         if (Collections.disjoint(answering, layout.now().nodes())) {
             problems.clear(); // from here, the nodes have other names
@@ -50,17 +46,6 @@ final class DownNodes {
                             findings.speakOfNodes();
                             new DownNodes(cluster, it).replaceEffects(findings);
                         });
-    }
-
-    private static Set<String> answeringHosts(ClusterFacts cluster) {
-        return Stream.<Stream<? extends Asked<?>>>of(
-                        cluster.registry().answers().stream(),
-                        cluster.topology().settings().stream(),
-                        cluster.controllers().stream().flatMap(it -> it.members().stream()))
-                .<Asked<?>>flatMap(it -> it)
-                .filter(it -> !it.isSilent())
-                .map(it -> NodeLayout.hostOf(it.server()))
-                .collect(Collectors.toSet());
     }
 
     private void replaceEffects(Findings findings) {
@@ -145,10 +130,7 @@ final class DownNodes {
 
     /** A member that was out of sync anyway does not explain a missing master. */
     private boolean waitsForDeadMember(String set) {
-        return cluster.controllers().stream()
-                .flatMap(it -> it.elections().answer().stream())
-                .flatMap(it -> Stream.ofNullable(it.replicasInfoTable().get(set)))
-                .findFirst()
+        return cluster.group(set)
                 .map(
                         group ->
                                 group.inSyncReplicas().stream()
@@ -156,49 +138,38 @@ final class DownNodes {
                 .orElseGet(() -> hasDeadMember(set));
     }
 
-    /** Whether a replica set lacks a master, or the copies that it needs for a send. */
     private boolean isStopped(String set) {
-        List<BrokerFacts> running =
-                cluster.brokers().stream()
-                        .filter(
-                                it ->
-                                        it.node().brokerName().equals(set)
-                                                && !it.settings().isSilent())
-                        .toList();
-        return running.stream()
-                .noneMatch(
-                        it ->
-                                it.node().isMaster()
-                                        && !RefusedSends.saysItLacksCopies(it)
-                                        && running.size() >= neededCopies(it));
+        return service(set) == SetService.STOPPED;
     }
 
-    /** A master may not have noticed yet that its slaves are gone, or not tell this user. */
-    private int neededCopies(BrokerFacts master) {
-        return SettingValue.of("minInSyncReplicas", master.setting("minInSyncReplicas"))
-                        instanceof Integer own
-                ? own
-                : layout.now().minInSyncReplicas();
+    private SetService service(String set) {
+        return SetService.of(set, cluster, layout, NodeFault.in(cluster, layout), this::isDown);
+    }
+
+    private Stream<ClusterPlan.ReplicaSet> setsOn(String node, SetService service) {
+        return layout.setsOn(node).stream().filter(it -> service(it.brokerName()) == service);
     }
 
     private Finding.Builder finding(String node, String problem) {
-        Map<Boolean, List<ClusterPlan.ReplicaSet>> byStop =
-                layout.setsOn(node).stream()
-                        .collect(Collectors.partitioningBy(it -> isStopped(it.brokerName())));
-        boolean isCritical = !hasMajority() || !byStop.get(true).isEmpty();
+        List<String> stopped = names(setsOn(node, SetService.STOPPED));
+        List<String> stalled = names(setsOn(node, SetService.STALLED));
+        boolean isCritical = !hasMajority() || !stopped.isEmpty();
         Finding.Builder finding =
                 Finding.of(
                                 Kind.NODE_DOWN,
-                                isCritical ? Severity.CRITICAL : Severity.WARNING,
+                                isCritical || !stalled.isEmpty()
+                                        ? Severity.CRITICAL
+                                        : Severity.WARNING,
                                 About.server(ClusterPlan.nameServerOf(node)))
                         .text("node", node)
                         .text("problem", problem)
-                        .names("stopped", names(byStop.get(true).stream()))
-                        .names("weakened", names(byStop.get(false).stream()))
+                        .names("stopped", stopped)
+                        .names("stalled", stalled)
+                        .names("weakened", names(setsOn(node, SetService.SERVING)))
                         .names(
                                 "takenOver",
                                 names(
-                                        byStop.get(false).stream()
+                                        setsOn(node, SetService.SERVING)
                                                 .filter(it -> it.preferredNode().equals(node))));
         if (voters.contains(node)) {
             finding.count(hasMajority() ? "majority" : "minority", votes)

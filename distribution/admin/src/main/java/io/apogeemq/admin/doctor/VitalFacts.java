@@ -47,6 +47,11 @@ record VitalFacts(Map<About, Asked<Vitals.Report>> reports) {
         return List.copyOf(latest.values());
     }
 
+    /** A server is not asked again after a timeout, so this last answer has that of any request. */
+    List<About> timedOut() {
+        return reports.keySet().stream().filter(it -> reports.get(it).hasTimedOut()).toList();
+    }
+
     /** Empty for RocketMQ's servers, and for ours of earlier releases. */
     Optional<Vitals> of(About server) {
         return reports.get(server).answer().map(Vitals.Report::own);

@@ -5,10 +5,14 @@ import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.Remarks;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.transport.RemotingException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** What one server answered, or why there is no answer. Immutable. */
 public final class Asked<T> {
@@ -89,6 +93,22 @@ public final class Asked<T> {
     public boolean isSilent() {
         return failure != null
                 && !(failure instanceof BrokerRefusedException || failure instanceof Ignored);
+    }
+
+    /** Whether the time ran out. A server that is slow does that, and one that has ended does not. */
+    public boolean hasTimedOut() {
+        return isSilent()
+                && causes().anyMatch(
+                                it ->
+                                        it instanceof RemotingException.TimedOut
+                                                || it instanceof TimeoutException
+                                                || it instanceof SocketTimeoutException
+                                                || String.valueOf(it.getMessage())
+                                                        .contains("timed out"));
+    }
+
+    private Stream<Throwable> causes() {
+        return Stream.<Throwable>iterate(failure, it -> it != null, Throwable::getCause);
     }
 
     /** Whether the server wants credentials, or other ones. */

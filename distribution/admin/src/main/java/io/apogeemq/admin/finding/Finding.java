@@ -115,7 +115,11 @@ public record Finding(
                 new StringBuilder(sentences.text(hasOwnForNodes ? key + ".nodes" : key, all));
         facts.forEach(
                 (name, fact) -> {
-                    String more = key + ".with." + name;
+                    String ofVariant = key + ".with." + name;
+                    String more =
+                            sentences.has(ofVariant)
+                                    ? ofVariant
+                                    : kind.id() + ".any." + part + ".with." + name;
                     if (sentences.has(more) && !fact.equals(new Fact.Names(List.of()))) {
                         text.append(sentences.text("list.sentences"))
                                 .append(sentences.text(more, all));

@@ -5,6 +5,8 @@ import java.util.Locale;
 /** What can be found. Among findings of one severity, causes come before their effects. */
 public enum Kind {
     NODE_DOWN,
+    NODE_SICK,
+    LINK_BROKEN,
     NODES_CHANGING,
     NAMESERVER_UNREACHABLE,
     NAMESERVERS_DISAGREE,
@@ -20,6 +22,7 @@ public enum Kind {
     NO_MASTER,
     GATEWAY_GONE,
     SERVER_UNWELL,
+    SERVER_SLOW,
     RESTART_WOULD_FAIL,
     SENDS_REFUSED,
     TOPIC_NOT_WRITABLE,

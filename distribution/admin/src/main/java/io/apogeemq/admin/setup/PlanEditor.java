@@ -49,7 +49,13 @@ public final class PlanEditor {
             Set.of(Kind.UNLIKE_USERS, Kind.UNLIKE_SETTINGS, Kind.UNLIKE_ACCESS, Kind.NO_BROKER);
 
     private static final Set<Kind> ABSENCES =
-            Set.of(Kind.NO_BROKER, Kind.NO_MASTER, Kind.REPLICA_SET_GONE, Kind.NODE_DOWN);
+            Set.of(
+                    Kind.NO_BROKER,
+                    Kind.NO_MASTER,
+                    Kind.REPLICA_SET_GONE,
+                    Kind.NODE_DOWN,
+                    Kind.NODE_SICK,
+                    Kind.LINK_BROKEN);
 
     private final AdminClient admin;
     private final Fanout fanout;

@@ -9,6 +9,7 @@ import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
+import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Replica;
 import java.util.List;
@@ -73,7 +74,8 @@ class NodeSurveyTest {
                         whole.nameServers(),
                         sets,
                         whole.minCopies(),
-                        Optional.empty());
+                        Optional.empty(),
+                        List.of());
 
         assertEquals(List.of(), growing.againstStopOf("mq2"));
     }
@@ -116,6 +118,24 @@ class NodeSurveyTest {
         assertEquals(List.of(), planned(layout, layout).againstStopOf("mq0"));
     }
 
+    @Test
+    void aSickNodeIsAGapEvenWhileItIsInSyncButMayStop() {
+        NodeSurvey well = survey(true, "");
+        var hung = new SickNode("mq3", SickNode.Symptom.HUNG, List.of(), true);
+        var sick =
+                new NodeSurvey(
+                        well.controllers(),
+                        well.nameServers(),
+                        well.sets(),
+                        well.minCopies(),
+                        well.plan(),
+                        List.of(hung));
+
+        assertEquals(1, sick.gaps(NODES).size());
+        assertEquals(List.of(), sick.againstStopOf("mq3"));
+        assertEquals(List.of("a needs 2 in sync, and would have 1"), sick.againstStopOf("mq2"));
+    }
+
     private static ClusterPlan layout(List<String> members, List<String> controllers) {
         return new ClusterPlan(
                 FOUR,
@@ -138,7 +158,8 @@ class NodeSurveyTest {
                 servers,
                 Map.of("broker-a", set),
                 Map.of("broker-a", 2),
-                Optional.of(plan));
+                Optional.of(plan),
+                List.of());
     }
 
     private static NodeSurvey survey(boolean isThirdUp, String returnsTo) {
@@ -149,6 +170,7 @@ class NodeSurveyTest {
                         new Replica("a", 2, "mq2:1", true),
                         new Replica("a", 3, "mq3:1", isThirdUp));
         var set = new Group(1, "mq1:1", 1, ElectionReason.FIRST, 1, members, List.of(), returnsTo);
-        return new NodeSurvey(servers, servers, Map.of("a", set), Map.of("a", 2), Optional.empty());
+        return new NodeSurvey(
+                servers, servers, Map.of("a", set), Map.of("a", 2), Optional.empty(), List.of());
     }
 }

@@ -57,6 +57,7 @@ class GoneReplicaSetsTest {
                                 List.of(),
                                 List.of(),
                                 new VitalFacts(Map.of()),
+                                NodeContacts.NONE,
                                 List.of(),
                                 List.of(),
                                 0),

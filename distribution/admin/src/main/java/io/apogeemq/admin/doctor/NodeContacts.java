@@ -1,0 +1,132 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Registry;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.admin.Inspections;
+import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.remoting.protocol.inspect.Vitals;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Which nodes hear each other, as the lists of their NameServers show it. That needs no traffic, and works with every release. Immutable.
+ *
+ * @param lists the brokers that the NameServer of a node lists, by the node; absent if it does not tell
+ * @param brokers all that the plan has, by address, except unlisted ones on a node whose NameServer has timed out
+ */
+record NodeContacts(
+        Map<String, List<BrokerNode>> lists, Map<String, Asked<Vitals.Report>> brokers) {
+    static final NodeContacts NONE = new NodeContacts(Map.of(), Map.of());
+
+    /** By then every broker has registered with a NameServer that has restarted. */
+    private static final Duration REGISTRATION_TIME = Duration.ofSeconds(45);
+
+    private static final Pattern NO_CONTACT = Pattern.compile("(?i)connect|no response|time");
+
+    /** Asks only the servers that the survey has left out. */
+    static NodeContacts ask(
+            Topology topology, VitalFacts vitals, Inspections inspections, Fanout fanout) {
+        if (topology.layout().isEmpty()) {
+            return NONE;
+        }
+        List<Asked<List<BrokerNode>>> known = topology.registry().answers();
+        List<String> others =
+                topology.nodes().stream()
+                        .map(it -> ClusterPlan.nameServerOf(it.name()))
+                        .filter(it -> known.stream().noneMatch(asked -> asked.server().equals(it)))
+                        .toList();
+        Map<String, List<BrokerNode>> lists = new HashMap<>();
+        Set<String> timedOut = new HashSet<>();
+        for (var asked :
+                Stream.concat(
+                                known.stream(),
+                                Registry.ask(fanout, inspections, others).answers().stream())
+                        .toList()) {
+            String node = NodeLayout.hostOf(asked.server());
+            asked.answer().ifPresent(it -> lists.put(node, it));
+            if (asked.hasTimedOut()) {
+                timedOut.add(node);
+            }
+        }
+
+        List<String> planned =
+                topology.layout().orElseThrow().sets().stream()
+                        .flatMap(set -> set.nodes().stream().map(set::address))
+                        .toList();
+        Map<String, Asked<Vitals.Report>> brokers = new TreeMap<>();
+        vitals.reports().forEach((about, asked) -> brokers.put(about.address(), asked));
+        brokers.keySet().retainAll(planned);
+        List<String> unlisted =
+                planned.stream()
+                        .filter(
+                                it ->
+                                        !brokers.containsKey(it)
+                                                && !timedOut.contains(NodeLayout.hostOf(it)))
+                        .toList();
+        fanout.each(unlisted, it -> Asked.of(it, () -> inspections.vitals(it)))
+                .forEach(it -> brokers.put(it.server(), it));
+        return new NodeContacts(lists, brokers);
+    }
+
+    boolean timesOut(String node) {
+        return brokersOn(node).anyMatch(Asked::hasTimedOut);
+    }
+
+    private Stream<Asked<Vitals.Report>> brokersOn(String node) {
+        return brokers.values().stream().filter(it -> NodeLayout.hostOf(it.server()).equals(node));
+    }
+
+    boolean areApart(String one, String other) {
+        boolean isSettled = hasRun(one, REGISTRATION_TIME) && hasRun(other, REGISTRATION_TIME);
+        return isSettled
+                ? misses(one, other) || misses(other, one)
+                : misses(one, other) && misses(other, one);
+    }
+
+    /** Whether a broker of the node answers, and its process is that old. */
+    boolean hasRun(String node, Duration time) {
+        return vitalsOn(node).anyMatch(it -> it.uptimeMillis() >= time.toMillis());
+    }
+
+    /** A NameServer may borrow the route of a set whose master it does not hear, so slaves tell more. */
+    private boolean misses(String listener, String speaker) {
+        if (!lists.containsKey(listener) || refuses(listener, speaker)) {
+            return false;
+        }
+        List<BrokerNode> own =
+                lists.getOrDefault(speaker, List.of()).stream()
+                        .filter(it -> NodeLayout.hostOf(it.address()).equals(speaker))
+                        .toList();
+        boolean hasSlaves = own.stream().anyMatch(it -> !it.isMaster());
+        List<String> expected =
+                own.stream()
+                        .filter(it -> !hasSlaves || !it.isMaster())
+                        .map(BrokerNode::address)
+                        .toList();
+        return !expected.isEmpty()
+                && lists.get(listener).stream().noneMatch(it -> expected.contains(it.address()));
+    }
+
+    /** A registration that is refused, as for a wrong password, has arrived. */
+    private boolean refuses(String listener, String speaker) {
+        return vitalsOn(speaker)
+                .map(it -> it.failingTasks().getOrDefault("registration", ""))
+                .anyMatch(
+                        it ->
+                                it.contains(ClusterPlan.nameServerOf(listener))
+                                        && !NO_CONTACT.matcher(it).find());
+    }
+
+    private Stream<Vitals> vitalsOn(String node) {
+        return brokersOn(node).flatMap(it -> it.answer().stream()).map(Vitals.Report::own);
+    }
+}

@@ -1,0 +1,99 @@
+package io.apogeemq.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.apogeemq.admin.finding.Diagnosis;
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Kind;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code doctor} says about nodes that it reaches, while they don't reach each other. */
+class SickNodeFindingsTest {
+    private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, false);
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void aCutOffNodeIsOneFindingWithOrWithoutAController(int last) {
+        NodeScenario.play(
+                new NodeScenario.Shape(last, 3, false),
+                it -> {
+                    for (int node : List.of(1, last)) {
+                        cut(it, node, it.cluster.plan.nodes(), 600);
+                        for (int seconds : List.of(15, 30, 45)) {
+                            it.pass(seconds);
+                            assertOnly(it, Kind.NODE_SICK, node);
+                        }
+                        cut(it, node, it.cluster.plan.nodes(), 0);
+                        it.pass(90);
+                    }
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aBrokenLinkIsOneFinding(int node) {
+        int other = node % 3 + 1;
+        NodeScenario.play(
+                THREE,
+                it -> {
+                    cut(it, node, List.of(NodeCluster.nameOf(other)), 90);
+                    for (int seconds : List.of(15, 45)) {
+                        it.pass(seconds);
+                        assertOnly(it, Kind.LINK_BROKEN, node, other);
+                    }
+                    it.pass(60);
+                });
+    }
+
+    @Test
+    void aDeadNodeIsReportedBesideABrokenLink() {
+        NodeScenario.play(
+                new NodeScenario.Shape(5, 3, false),
+                it -> {
+                    it.cluster.hosts.get(4).kill();
+                    cut(it, 1, List.of(NodeCluster.nameOf(2)), 40);
+                    it.pass(20);
+
+                    assertEquals(
+                            List.of(Kind.NODE_DOWN, Kind.LINK_BROKEN),
+                            it.cluster.findings().stream().map(Finding::kind).sorted().toList());
+                    it.pass(60);
+                });
+    }
+
+    private static void cut(NodeScenario scenario, int number, List<String> others, int seconds) {
+        String node = NodeCluster.nameOf(number);
+        scenario.cluster.noteFault();
+        for (String other : others) {
+            if (!other.equals(node)) {
+                scenario.cluster.network.cut(node, other, seconds * Timeline.SECOND);
+                scenario.cluster.network.cut(other, node, seconds * Timeline.SECOND);
+            }
+        }
+    }
+
+    private static void assertOnly(NodeScenario scenario, Kind kind, int... nodes) {
+        for (String nameServers : List.of(scenario.cluster.plan.nameServers(), "127.0.1.2:9876")) {
+            Diagnosis diagnosis = scenario.cluster.diagnosis(nameServers);
+            List<Finding> found = NodeCluster.worthAttention(diagnosis);
+            String text =
+                    nameServers + found.stream().map(it -> it.evidence(Locale.ENGLISH)).toList();
+            assertEquals(List.of(kind), found.stream().map(Finding::kind).toList(), text);
+            assertEquals(List.of(), diagnosis.unchecked(), text);
+            for (int node : nodes) {
+                for (Locale language : List.of(Locale.ENGLISH, Locale.SIMPLIFIED_CHINESE)) {
+                    assertTrue(
+                            found.get(0).evidence(language).contains(NodeCluster.nameOf(node)),
+                            text);
+                }
+            }
+        }
+        assertFalse(scenario.cluster.isWhole());
+    }
+}
