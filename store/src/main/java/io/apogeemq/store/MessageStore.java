@@ -19,6 +19,7 @@ import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.dispatch.LogReplay;
 import io.apogeemq.store.file.MappedSlice;
+import io.apogeemq.store.file.Neighbours;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.file.TopicFolders;
@@ -650,6 +651,11 @@ public final class MessageStore
      */
     public void limitMessageSize(int bytes) {
         parts.commitLog.appends().limitSizes(bytes, bytes + StoreConfig.MAX_RECORD_OVERHEAD_BYTES);
+    }
+
+    /** The other stores of this process. */
+    public Neighbours neighbours() {
+        return parts.files.neighbours();
     }
 
     /** Deletes old log files, also on request, and reports the disk usage. */

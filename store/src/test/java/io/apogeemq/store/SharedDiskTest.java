@@ -80,6 +80,30 @@ class SharedDiskTest {
     }
 
     @Test
+    void waitsForNoStoreWithLessThanHalfOfAnEqualShare() {
+        open(Map.of("busy", 1, "quiet", 1), 8);
+
+        roundsAt(86, 1);
+
+        assertTrue(quiet.offsets().min() > 0);
+    }
+
+    @Test
+    void aSmallStoreKeepsTheOldestFilesOfTheDisk() {
+        disk.totalBytes = DISK_BYTES;
+        disk.usableBytes.set(DISK_BYTES);
+        List.of("quiet", "busy").forEach(it -> files.put(it, group.join(disk, 1)));
+        quiet = filled("quiet", 15);
+        busy = filled("busy", 150);
+        roundsAt(50, 1);
+
+        roundsAt(86, 1);
+
+        assertEquals(0, quiet.offsets().min());
+        assertTrue(busy.offsets().min() > 0);
+    }
+
+    @Test
     void deletesNothingUntilTheOlderFilesOfAnotherStoreAreGone() {
         open(Map.of("busy", 1, "quiet", 1));
 

@@ -77,6 +77,7 @@ public final class FlowFeature {
                                 store.state() instanceof StoreState.Writable
                                         && !lacksReplicas.getAsBoolean(),
                         maxUnflushedBytes(),
+                        store.neighbours()::stores,
                         host.scheduler(),
                         host.clock());
         var shared =

@@ -10,6 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
 /**
  * Tells whether the log has room for more sends, and wakes those that wait for it.
@@ -33,18 +34,23 @@ final class LogRoom {
     private final BooleanSupplier isWritable;
     private final ScheduledExecutorService scheduler;
     private final Clock clock;
+    private final IntSupplier brokers;
     private final FlushSteps steps;
     private final ConfirmWindow window;
     private final Set<Runnable> waiters = new LinkedHashSet<>(); // guarded by itself
     private boolean isPolling; // guarded by waiters
     private volatile long maxUnflushedBytes; // written by: admin
 
-    /** @param isWritable false while the store or the replicas refuse messages */
+    /**
+     * @param isWritable false while the store or the replicas refuse messages
+     * @param brokers how many divide {@code maxUnflushedBytes}, because they share the page cache
+     */
     LogRoom(
             FlushBacklog log,
             OffsetWatermark confirmed,
             BooleanSupplier isWritable,
             long maxUnflushedBytes,
+            IntSupplier brokers,
             ScheduledExecutorService scheduler,
             Clock clock) {
         this.log = log;
@@ -53,8 +59,9 @@ final class LogRoom {
         this.maxUnflushedBytes = maxUnflushedBytes;
         this.scheduler = scheduler;
         this.clock = clock;
+        this.brokers = brokers;
         this.steps = new FlushSteps(log.forcedOffset(), clock.nanoTime());
-        this.window = new ConfirmWindow(confirmed, () -> this.maxUnflushedBytes, clock);
+        this.window = new ConfirmWindow(confirmed, this::shareBytes, clock);
     }
 
     void limitUnflushed(long bytes) {
@@ -66,18 +73,18 @@ final class LogRoom {
         long written = log.writtenOffset();
         long forced = log.forcedOffset();
         long unflushed = written - forced;
-        if (unflushed >= maxUnflushedBytes / 2) {
+        long share = shareBytes();
+        if (unflushed >= share / 2) {
             log.hurry();
             unflushed += steps.heldBack(forced, clock.nanoTime());
         }
         // Nobody needs to wait for the refusal of a full or broken disk, or of a replaced master.
-        return (window.hasRoom(written) && unflushed < maxUnflushedBytes)
-                || !isWritable.getAsBoolean();
+        return (window.hasRoom(written) && unflushed < share) || !isWritable.getAsBoolean();
     }
 
     /** Whether a quiet topic may still send although there is no room. */
     boolean hasReserve() {
-        return unflushedBytes() < maxUnflushedBytes + maxUnflushedBytes / 4
+        return unflushedBytes() < shareBytes() * 5 / 4
                 && unconfirmedBytes() < window.timelyBytes() * 3 / 2;
     }
 
@@ -89,7 +96,7 @@ final class LogRoom {
     }
 
     boolean isDiskBehind() {
-        return unflushedBytes() >= maxUnflushedBytes;
+        return unflushedBytes() >= shareBytes();
     }
 
     long unflushedBytes() {
@@ -120,6 +127,10 @@ final class LogRoom {
         synchronized (waiters) {
             waiters.remove(waiter);
         }
+    }
+
+    private long shareBytes() {
+        return maxUnflushedBytes / brokers.getAsInt();
     }
 
     private void pollSoon() {

@@ -25,8 +25,24 @@ class LogRoomTest {
                     confirmed,
                     () -> true,
                     64 * MIB,
+                    () -> this.brokers,
                     Executors.newScheduledThreadPool(0),
                     clock);
+
+    private int brokers = 1;
+
+    @Test
+    void theBrokersOfANodeDivideTheLimitAsTheyComeAndGo() {
+        writeConfirmed(30 * MIB);
+        assertTrue(room.hasRoom());
+
+        brokers = 3;
+        assertFalse(room.hasRoom());
+        assertFalse(room.hasReserve());
+
+        brokers = 2;
+        assertTrue(room.hasRoom());
+    }
 
     @Test
     void aReserveLiesBeyondTheWindow() {

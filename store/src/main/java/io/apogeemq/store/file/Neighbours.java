@@ -8,13 +8,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * The other stores of a process, as one store sees them. They divide buffers and preallocated space, and
- * those on one disk decide together which log file goes when it fills: the oldest of any.
+ * those on one disk decide together which log file goes when it fills: the oldest of any that is not small.
  *
  * <p>Threads: each store's retention thread uses its own, and reads what the others have published.
  */
 public final class Neighbours {
     /** The time of a store's oldest file if it has none that could go. */
     public static final long NO_FILE = Long.MAX_VALUE;
+
+    /** A store that is not open yet may have files of any age and size. */
+    private static final long NOT_OPEN = Long.MIN_VALUE;
 
     /** A replica's file goes only after its master's, and that master may have room, or be down. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
@@ -30,8 +33,7 @@ public final class Neighbours {
     private final Map<Neighbours, Wait> waits = new HashMap<>();
     private long calmNanos; // when the disk was last seen without urgency
     private boolean wasUrgent;
-    private volatile long oldestMillis =
-            Long.MIN_VALUE; // a store that is not open yet may have any
+    private volatile long oldestMillis = NOT_OPEN;
     private volatile long logBytes;
     private volatile long freeingBytes;
 
@@ -88,6 +90,11 @@ public final class Neighbours {
         return group.stores();
     }
 
+    /** Equal for the stores of this process that are on one disk. */
+    public int diskId() {
+        return disk.hashCode();
+    }
+
     public boolean shareTheDisk() {
         return !onSameDisk.isEmpty();
     }
@@ -109,17 +116,20 @@ public final class Neighbours {
     }
 
     /**
-     * Whether another store has an older file, which should go before this store's.
+     * Whether a file of another store should go before this store's. A store with less than half of an equal share
+     * is passed over: it would lose most of its messages to free little.
      *
      * @param isUrgent whether messages are about to be refused; then a smaller store whose file stays is
      *     passed over. A larger one never is, or it would grow until this store has nothing left
      */
     public boolean goFirst(boolean isUrgent, long nowNanos) {
         waits.keySet().retainAll(onSameDisk);
-        boolean isAwaited = false;
+        long allBytes = logBytes + onSameDisk.stream().mapToLong(it -> it.logBytes).sum();
+        long smallBelow = allBytes / (onSameDisk.size() + 1) / 2;
+        boolean isAwaited = logBytes < smallBelow;
         for (Neighbours other : onSameDisk) {
             long millis = other.oldestMillis;
-            if (millis < oldestMillis) {
+            if (millis < oldestMillis && (millis == NOT_OPEN || other.logBytes >= smallBelow)) {
                 isAwaited |=
                         !isUrgent
                                 || other.logBytes > logBytes
