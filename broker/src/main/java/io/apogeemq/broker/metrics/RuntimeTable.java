@@ -200,6 +200,9 @@ final class RuntimeTable {
         rows.put(
                 "apogee.diskFreeBytes",
                 Long.toString(Math.min(logDisk.usableBytes(), rootDisk.usableBytes())));
+        if (store.neighbours().stores() > 1) {
+            put(rows, "apogee.logDiskId", store.neighbours().diskId());
+        }
         rows.put("commitLogDiskRatio", ratio(logDisk));
         rows.put("commitLogDiskRatio_" + logDisk.path(), ratio(logDisk));
         rows.put("consumeQueueDiskRatio", ratio(rootDisk));

@@ -1,5 +1,6 @@
 package io.apogeemq.admin.doctor;
 
+import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
@@ -10,17 +11,17 @@ import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.store.retention.RetentionConfig;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Disks that are above a limit of retention, or will be before the log's oldest files expire. */
+/** Disks that are above a limit of retention, or will be before the oldest files of their logs expire. */
 final class DiskSpace implements Check {
     private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
-
-    /** The last hour may be a daily peak, so its rate is only believed for this long. */
-    private static final long PEAK_HOURS = 6;
 
     private static final List<ConfigKey> KEYS =
             List.of(
@@ -32,8 +33,13 @@ final class DiskSpace implements Check {
     /** @param spanMillis age of its oldest message */
     private record Log(StatusRows.Disk disk, long bytes, long spanMillis) {}
 
+    private record Store(
+            BrokerFacts broker, RetentionConfig limits, double used, Optional<Log> log) {}
+
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
+        boolean isOfNodes = !cluster.topology().nodes().isEmpty();
+        Map<Object, List<Store>> byDisk = new LinkedHashMap<>();
         for (BrokerFacts broker : cluster.brokers()) {
             broker.settings().neededFor(Kind.DISK_FILLING, findings);
             Optional<RetentionConfig> limits =
@@ -47,12 +53,41 @@ final class DiskSpace implements Check {
             if (limits.isEmpty() || used.isEmpty()) {
                 continue;
             }
-            if (used.get() > limitRatio(limits.get())) {
-                findings.add(full(broker, used.get(), limits.get()));
-            } else {
-                log.flatMap(it -> filling(broker, it, limits.get())).ifPresent(findings::add);
-            }
+            byDisk.computeIfAbsent(
+                            isOfNodes ? diskOnNode(broker) : broker.about(),
+                            any -> new ArrayList<>())
+                    .add(new Store(broker, limits.get(), used.get(), log));
         }
+        for (List<Store> stores : byDisk.values()) {
+            stores.stream()
+                    .filter(it -> it.used > limitRatio(it.limits))
+                    .max(Comparator.comparing(it -> it.used > it.limits.refuseRatio()))
+                    .map(it -> full(it.broker, it.used, it.limits))
+                    .or(() -> filling(stores, cluster))
+                    .ifPresent(
+                            it ->
+                                    findings.add(
+                                            stores.size() == 1
+                                                    ? it
+                                                    : it.names(
+                                                            "sharing",
+                                                            stores.stream()
+                                                                    .map(
+                                                                            store ->
+                                                                                    store.broker
+                                                                                            .node()
+                                                                                            .brokerName())
+                                                                    .toList())));
+        }
+    }
+
+    /** Release 0.6.0 tells no id, so there the size has to do. */
+    private static List<Object> diskOnNode(BrokerFacts broker) {
+        StatusRows status = broker.status().answer().orElseThrow();
+        return List.of(
+                NodeLayout.hostOf(broker.node().address()),
+                status.text("apogee.logDiskId"),
+                status.logDisk().map(StatusRows.Disk::totalBytes));
     }
 
     /** Apache's broker and our older releases, which lack this row, cut both ratios to their defaults. */
@@ -118,33 +153,62 @@ final class DiskSpace implements Check {
                         Math.round((refuses ? limits.refuseRatio() : limits.forceRatio()) * 100));
     }
 
-    private static Optional<Finding.Builder> filling(
-            BrokerFacts broker, Log log, RetentionConfig limits) {
-        double room =
-                Math.max(
-                        0, log.disk.freeBytes() - (1 - limitRatio(limits)) * log.disk.totalBytes());
-        double perHour = (double) log.bytes * HOUR_MILLIS / Math.max(HOUR_MILLIS, log.spanMillis);
-        long lastHour =
-                broker.inspection().answer().map(BrokerInspection::logBytesInHour).orElse(0L);
-        boolean isTraffic = broker.node().isMaster(); // a new slave copies days within an hour
-        if (isTraffic && lastHour * PEAK_HOURS > room) {
-            perHour = Math.max(perHour, (double) lastHour);
+    private static Optional<Finding.Builder> filling(List<Store> stores, ClusterFacts cluster) {
+        List<DiskForecast.Growth> logs = new ArrayList<>();
+        double room = Double.MAX_VALUE;
+        for (Store store : stores) {
+            if (store.log.isEmpty()) {
+                return Optional.empty();
+            }
+            Log log = store.log.get();
+            room =
+                    Math.min(
+                            room,
+                            log.disk.freeBytes()
+                                    - (1 - limitRatio(store.limits)) * log.disk.totalBytes());
+            logs.add(
+                    new DiskForecast.Growth(
+                            log.bytes,
+                            log.spanMillis,
+                            lastHourBytes(store.broker, cluster),
+                            store.limits.fileReservedTime().toMillis()));
         }
-        double keptHours = (log.bytes + room) / perHour;
-        long reservedMillis = limits.fileReservedTime().toMillis();
-        if (perHour <= 0 || keptHours * HOUR_MILLIS >= reservedMillis) {
-            return Optional.empty();
-        }
-        double hoursLeft = room / perHour;
-        return Optional.of(
+        return DiskForecast.of(logs, Math.max(0, room)).map(it -> filling(stores, it));
+    }
+
+    /** Only a master's growth is traffic: a new slave copies days within an hour. */
+    private static long lastHourBytes(BrokerFacts broker, ClusterFacts cluster) {
+        List<BrokerFacts> sources =
+                cluster.topology().nodes().isEmpty() ? List.of(broker) : cluster.brokers();
+        return sources.stream()
+                .filter(
+                        it ->
+                                it.node().isMaster()
+                                        && it.node()
+                                                .brokerName()
+                                                .equals(broker.node().brokerName()))
+                .flatMap(it -> it.inspection().answer().stream())
+                .mapToLong(BrokerInspection::logBytesInHour)
+                .max()
+                .orElse(0);
+    }
+
+    private static Finding.Builder filling(List<Store> stores, DiskForecast forecast) {
+        About about = stores.get(0).broker.about();
+        Finding.Builder finding =
                 Finding.of(
                                 Kind.DISK_FILLING,
-                                hoursLeft < 1 ? Severity.CRITICAL : Severity.WARNING,
-                                broker.about())
-                        .bytes("bytesPerHour", (long) perHour)
-                        .bytes("roomBytes", (long) room)
-                        .millis("leftMillis", (long) (hoursLeft * HOUR_MILLIS))
-                        .millis("keptMillis", (long) (keptHours * HOUR_MILLIS))
-                        .millis("reservedMillis", reservedMillis));
+                                forecast.leftMillis() < HOUR_MILLIS
+                                        ? Severity.CRITICAL
+                                        : Severity.WARNING,
+                                about)
+                        .bytes("bytesPerHour", forecast.bytesPerHour())
+                        .bytes("roomBytes", forecast.roomBytes())
+                        .millis("leftMillis", forecast.leftMillis())
+                        .millis("keptMillis", forecast.keptMillis())
+                        .millis("reservedMillis", forecast.reservedMillis());
+        return stores.size() == 1
+                ? finding
+                : finding.variant("shared").text("node", NodeLayout.hostOf(about.address()));
     }
 }
