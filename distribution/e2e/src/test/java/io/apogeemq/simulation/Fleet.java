@@ -26,6 +26,7 @@ import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -135,6 +136,9 @@ final class Fleet implements AutoCloseable {
                                 new RouteAdminProcessor(routes)::deleteTopic)
                         .build();
         var departures = new BrokerDepartures(routes, liveness, registry);
+        if (!awaited.isEmpty()) { // on a node
+            departures.checkEvery(Duration.ofSeconds(5));
+        }
         process.server(ServerConfig.onPort(NameServer.PORT), table, departures).start();
         return routes;
     }

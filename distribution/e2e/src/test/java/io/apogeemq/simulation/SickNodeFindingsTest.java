@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.common.GateOnly;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
@@ -17,12 +18,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SickNodeFindingsTest {
     private static final NodeScenario.Shape THREE = new NodeScenario.Shape(3, 3, false);
 
+    @GateOnly
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void aCutOffNodeIsOneFindingWithOrWithoutAController(int last) {
         NodeScenario.play(
                 new NodeScenario.Shape(last, 3, false),
                 it -> {
+                    it.cluster.controllers.startHeartbeats();
                     for (int node : List.of(1, last)) {
                         cut(it, node, it.cluster.plan.nodes(), 600);
                         for (int seconds : List.of(15, 30, 45)) {
@@ -35,6 +38,7 @@ class SickNodeFindingsTest {
                 });
     }
 
+    @GateOnly
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void aBrokenLinkIsOneFinding(int node) {
@@ -42,6 +46,7 @@ class SickNodeFindingsTest {
         NodeScenario.play(
                 THREE,
                 it -> {
+                    it.cluster.controllers.startHeartbeats();
                     cut(it, node, List.of(NodeCluster.nameOf(other)), 90);
                     for (int seconds : List.of(15, 45)) {
                         it.pass(seconds);
@@ -56,6 +61,7 @@ class SickNodeFindingsTest {
         NodeScenario.play(
                 new NodeScenario.Shape(5, 3, false),
                 it -> {
+                    it.cluster.controllers.startHeartbeats();
                     it.cluster.hosts.get(4).kill();
                     cut(it, 1, List.of(NodeCluster.nameOf(2)), 40);
                     it.pass(20);
@@ -64,6 +70,22 @@ class SickNodeFindingsTest {
                             List.of(Kind.NODE_DOWN, Kind.LINK_BROKEN),
                             it.cluster.findings().stream().map(Finding::kind).sorted().toList());
                     it.pass(60);
+                });
+    }
+
+    @Test
+    void aNodeThatAnswersLateIsSlowAndNotDown() {
+        NodeScenario.play(
+                new NodeScenario.Shape(1, 1, false),
+                it -> {
+                    it.cluster.network.cut(NodeCluster.nameOf(1), "127.0.4.3", 4 * Timeline.SECOND);
+
+                    Diagnosis diagnosis = it.cluster.diagnosis(it.cluster.plan.nameServers());
+
+                    assertEquals(List.of(), NodeCluster.worthAttention(diagnosis));
+                    assertTrue(
+                            diagnosis.findings().stream()
+                                    .anyMatch(one -> one.kind() == Kind.SERVER_SLOW));
                 });
     }
 
