@@ -82,7 +82,9 @@ final class RunningNamesrv implements AutoCloseable {
                 };
         server.watchPeers(
                 quick,
-                () -> new PeerWatch.Surroundings("self", List.of(peer), List.of(), Set.of(sets)));
+                () ->
+                        new PeerWatch.Surroundings(
+                                "self", List.of(peer), List.of(peer), Set.of(sets)));
     }
 
     Health health() {

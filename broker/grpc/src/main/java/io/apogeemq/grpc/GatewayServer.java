@@ -270,7 +270,6 @@ final class GatewayServer {
     }
 
     /** @param timer a thread that no disk can block */
-    @SuppressWarnings("FutureReturnValueIgnored")
     void setServing(boolean serves, EventLoop timer) {
         if (serves) {
             peers.takeClients();

@@ -70,12 +70,12 @@ class CutOffRoutesTest {
     }
 
     @Test
-    void theLastNodeServesIfItSawTheOthersEnd() {
+    void theLastNodeServesIfItSawAnotherEnd() {
         play(
                 it -> {
                     it.cluster.hosts.get(1).kill();
                     requireUndisturbed(it);
-                    it.cluster.hosts.get(2).stop();
+                    it.cluster.hosts.get(2).cutPower();
                     requireUndisturbed(it);
                 });
     }
@@ -94,14 +94,45 @@ class CutOffRoutesTest {
                 });
     }
 
+    @Test
+    void aPauseOfTheProcessIsNoCut() {
+        play(
+                it -> {
+                    it.cluster.hosts.get(0).freeze(12 * Timeline.SECOND);
+                    for (int second = 0; second < 20; second++) {
+                        it.pass(1);
+                        assertFalse(reason(it, 1).contains("cut off"));
+                        assertEquals("", reason(it, 2) + reason(it, 3));
+                    }
+                });
+    }
+
+    @Test
+    void onlyANodeWithAHungDiskTurnsUnready() {
+        play(
+                it -> {
+                    DiskPace disk = it.cluster.hosts.get(0).pace();
+                    disk.slowDown(40 * Timeline.SECOND, false);
+                    it.ledger.send(2);
+                    it.pass(10);
+
+                    assertFalse(
+                            reason(it, 1).isEmpty() || reason(it, 1).contains("cut off"),
+                            reason(it, 1));
+                    assertEquals("", reason(it, 2) + reason(it, 3));
+                    disk.mend();
+                });
+    }
+
     private static void play(Consumer<NodeScenario> script) {
         NodeScenario.play(
                 THREE,
                 it -> {
+                    it.cluster.controllers.startHeartbeats();
                     it.pass(5);
                     script.accept(it);
                     it.startAll();
-                    assertTrue(it.operator.awaitWhole(120));
+                    assertTrue(it.operator.awaitWhole(120), () -> "" + it.cluster.findings());
                 });
     }
 

@@ -51,7 +51,6 @@ final class ClientDismissal implements ConnectionListener {
         return !machines.containsValue(from) && !LOCALHOST.contains(from.getHostAddress());
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored")
     void sendRoute(Reply reply, byte[] route) {
         if (when == When.NEVER || !isClient(reply.connection())) {
             reply.succeed(null, route);

@@ -54,7 +54,6 @@ public final class ClusterProcessor {
     }
 
     /** The same with these addresses. */
-    @SuppressWarnings("FutureReturnValueIgnored")
     public void clusterInfo(Reply reply, AddressKind addresses) {
         routes.borrowed().clusterInfo(own(addresses), addresses).thenAccept(reply::succeedWith);
     }
@@ -87,7 +86,6 @@ public final class ClusterProcessor {
     }
 
     /** The same with these addresses. */
-    @SuppressWarnings("FutureReturnValueIgnored")
     public void memberGroup(RemotingCommand request, Reply reply, AddressKind addresses) {
         BrokerNameHeader header = request.fields().as(BrokerNameHeader.class);
         String set = header.brokerName();

@@ -174,12 +174,29 @@ public final class PeerWatch implements AutoCloseable {
                                         && it.getValue().isSilent());
     }
 
+    /** Otherwise clients would find nothing better there. */
+    private boolean mayOthersElect() {
+        List<String> running =
+                peers.keySet().stream()
+                        .filter(it -> !peers.get(it).hasEnded())
+                        .map(PeerView::nodeOf)
+                        .toList();
+        long voters =
+                controllers.keySet().stream()
+                        .map(PeerView::nodeOf)
+                        .filter(running::contains)
+                        .count();
+        return 2 * voters > controllers.size();
+    }
+
     private Symptom symptom(Surroundings around, Collection<PeerView> views) {
         var none = new Symptom(Trouble.NONE, "");
-        if (!hasJoined || peers.values().stream().allMatch(PeerProbe::hasEnded)) {
+        if (!hasJoined) {
             return none;
         }
-        if (peers.values().stream().allMatch(PeerProbe::isSilent) && leadersAnswer().isEmpty()) {
+        if (peers.values().stream().allMatch(PeerProbe::isSilent)
+                && leadersAnswer().isEmpty()
+                && mayOthersElect()) {
             return new Symptom(Trouble.CUT_OFF, "this node is cut off: no other node answers");
         }
         if (machine.ioStallNanos() > STALL_NANOS) {

@@ -104,7 +104,6 @@ public final class RouteProcessor implements RequestProcessor {
         route(request, reply, addresses, awaited.isEmpty() ? 0 : clock.nanoTime());
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored")
     private void route(
             RemotingCommand request, Reply reply, AddressKind addresses, long sinceNanos) {
         GetRouteInfoRequestHeader header = GetRouteInfoRequestHeader.read(request.fields());

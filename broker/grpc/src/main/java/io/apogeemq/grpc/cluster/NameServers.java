@@ -12,6 +12,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.route.ExternalLookup;
 import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
+import io.apogeemq.remoting.protocol.route.NodeLookup;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.time.Duration;
@@ -169,6 +170,9 @@ public final class NameServers {
                 return NO_BROKERS;
             }
             Statuses.requireSuccess(answer);
+            if (answer.fields().booleanOr(NodeLookup.CUT_OFF, false)) {
+                throw new Refusal(Code.INTERNAL_SERVER_ERROR, "the name server's node is cut off");
+            }
             return parse.apply(answer.bodyBytes());
         } finally {
             answer.release();
