@@ -21,6 +21,7 @@ import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
+import io.apogeemq.remoting.protocol.route.NodeLookup;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.user.PasswordComparison;
 import java.nio.charset.StandardCharsets;
@@ -47,8 +48,21 @@ public final class Inspections {
 
     /** The brokers that one NameServer knows, sorted by name and id. */
     public List<BrokerNode> brokersAt(String nameServer) {
+        return brokersAt(nameServer, CommandHeader.EMPTY);
+    }
+
+    /** The same without those that the NameServer of a node knows only from other nodes. */
+    public List<BrokerNode> brokersHeardAt(String nameServer) {
+        return brokersAt(nameServer, out -> out.put(NodeLookup.OWN, true));
+    }
+
+    private List<BrokerNode> brokersAt(String nameServer, CommandHeader header) {
         byte[] body =
-                calls.ask("the list of brokers", nameServer, RequestCode.GET_BROKER_CLUSTER_INFO)
+                calls.ask(
+                                "the list of brokers",
+                                nameServer,
+                                RequestCode.GET_BROKER_CLUSTER_INFO,
+                                header)
                         .body();
         List<BrokerNode> brokers = new ArrayList<>();
         for (BrokerData broker :

@@ -89,6 +89,31 @@ class SickNodeFindingsTest {
                 });
     }
 
+    @Test
+    void aDiskThatThreeLogsFillIsOneFinding() {
+        NodeScenario.play(
+                THREE,
+                it -> {
+                    String retention =
+                            "updateBrokerConfig -c "
+                                    + NodeHost.CLUSTER
+                                    + " -k fileReservedTime -v ";
+                    assertTrue(it.cluster.run(retention + 878_400).hasSucceeded());
+                    it.pass(5);
+
+                    List<Finding> found = it.cluster.findings();
+
+                    assertEquals(
+                            it.cluster.plan.nodes(),
+                            found.stream().map(one -> one.text("node")).sorted().toList());
+                    assertTrue(
+                            found.get(0)
+                                    .evidence(Locale.ENGLISH)
+                                    .contains("broker-a, broker-b, broker-c share a disk"));
+                    it.cluster.run(retention + 72);
+                });
+    }
+
     private static void cut(NodeScenario scenario, int number, List<String> others, int seconds) {
         String node = NodeCluster.nameOf(number);
         scenario.cluster.noteFault();

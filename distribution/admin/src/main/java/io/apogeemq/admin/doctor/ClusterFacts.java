@@ -58,6 +58,11 @@ record ClusterFacts(
         return elections().flatMap(it -> it.sickNodes().stream()).toList();
     }
 
+    boolean hangs(String node) {
+        return sickNodes().stream()
+                .anyMatch(it -> it.name().equals(node) && it.symptom() == SickNode.Symptom.HUNG);
+    }
+
     /** Whether the controllers have another master for the set of this broker, or none. */
     boolean isReplaced(About broker) {
         return group(broker.brokerName())

@@ -92,7 +92,11 @@ public final class Doctor {
         ClusterFacts cluster = survey.gather();
         Findings findings = new Findings();
         ClusterSurvey patient = survey.withTimeout(LONG_TIMEOUT);
-        List<About> slow = patient.answering(cluster.vitals().timedOut());
+        List<About> late =
+                cluster.vitals().timedOut().stream()
+                        .filter(it -> !cluster.hangs(NodeLayout.hostOf(it.address())))
+                        .toList();
+        List<About> slow = patient.answering(late);
         for (About server : slow) {
             findings.add(
                     Finding.of(Kind.SERVER_SLOW, Severity.NOTE, server)

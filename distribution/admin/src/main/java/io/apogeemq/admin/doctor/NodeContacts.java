@@ -2,17 +2,14 @@ package io.apogeemq.admin.doctor;
 
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.remoting.protocol.inspect.Vitals;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Which nodes hear each other, as the lists of their NameServers show it. That needs no traffic, and works with every release. Immutable.
  *
- * @param lists the brokers that the NameServer of a node lists, by the node; absent if it does not tell
+ * @param lists the brokers that the NameServer of a node hears, by the node; absent if it does not tell
  * @param brokers all that the plan has, by address, except unlisted ones on a node whose NameServer has timed out
  */
 record NodeContacts(
@@ -32,32 +29,25 @@ record NodeContacts(
 
     private static final Pattern NO_CONTACT = Pattern.compile("(?i)connect|no response|time");
 
-    /** Asks only the servers that the survey has left out. */
     static NodeContacts ask(
             Topology topology, VitalFacts vitals, Inspections inspections, Fanout fanout) {
         if (topology.layout().isEmpty()) {
             return NONE;
         }
-        List<Asked<List<BrokerNode>>> known = topology.registry().answers();
-        List<String> others =
-                topology.nodes().stream()
-                        .map(it -> ClusterPlan.nameServerOf(it.name()))
-                        .filter(it -> known.stream().noneMatch(asked -> asked.server().equals(it)))
-                        .toList();
+        List<String> nameServers =
+                topology.nodes().stream().map(it -> ClusterPlan.nameServerOf(it.name())).toList();
         Map<String, List<BrokerNode>> lists = new HashMap<>();
-        Set<String> timedOut = new HashSet<>();
         for (var asked :
-                Stream.concat(
-                                known.stream(),
-                                Registry.ask(fanout, inspections, others).answers().stream())
-                        .toList()) {
-            String node = NodeLayout.hostOf(asked.server());
-            asked.answer().ifPresent(it -> lists.put(node, it));
-            if (asked.hasTimedOut()) {
-                timedOut.add(node);
-            }
+                fanout.each(
+                        nameServers, it -> Asked.of(it, () -> inspections.brokersHeardAt(it)))) {
+            asked.answer().ifPresent(it -> lists.put(NodeLayout.hostOf(asked.server()), it));
         }
 
+        List<String> timedOut =
+                topology.registry().answers().stream()
+                        .filter(Asked::hasTimedOut)
+                        .map(it -> NodeLayout.hostOf(it.server()))
+                        .toList();
         List<String> planned =
                 topology.layout().orElseThrow().sets().stream()
                         .flatMap(set -> set.nodes().stream().map(set::address))
@@ -97,20 +87,14 @@ record NodeContacts(
         return vitalsOn(node).anyMatch(it -> it.uptimeMillis() >= time.toMillis());
     }
 
-    /** A NameServer may borrow the route of a set whose master it does not hear, so slaves tell more. */
     private boolean misses(String listener, String speaker) {
         if (!lists.containsKey(listener) || refuses(listener, speaker)) {
             return false;
         }
-        List<BrokerNode> own =
-                lists.getOrDefault(speaker, List.of()).stream()
-                        .filter(it -> NodeLayout.hostOf(it.address()).equals(speaker))
-                        .toList();
-        boolean hasSlaves = own.stream().anyMatch(it -> !it.isMaster());
         List<String> expected =
-                own.stream()
-                        .filter(it -> !hasSlaves || !it.isMaster())
+                lists.getOrDefault(speaker, List.of()).stream()
                         .map(BrokerNode::address)
+                        .filter(it -> NodeLayout.hostOf(it).equals(speaker))
                         .toList();
         return !expected.isEmpty()
                 && lists.get(listener).stream().noneMatch(it -> expected.contains(it.address()));

@@ -24,6 +24,7 @@ record NodeFault(Cause cause, String node, List<String> peers) {
         HUNG(Kind.NODE_SICK, "hung"),
         UNRESPONSIVE(Kind.NODE_SICK, "unresponsive"),
         CUT_OFF(Kind.NODE_SICK, "cut"),
+        SILENT(Kind.NODE_SICK, "silent"),
         SLOW(Kind.NODE_SICK, ""),
         SUSPECTED(Kind.NODE_SICK, "suspected"),
         BROKEN_LINK(Kind.LINK_BROKEN, ""),
@@ -69,8 +70,7 @@ record NodeFault(Cause cause, String node, List<String> peers) {
                 !members.isEmpty() && members.stream().noneMatch(SyncStateData.Replica::alive);
         NodeContacts contacts = cluster.contacts();
         Cause cause;
-        if (cluster.sickNodes().stream()
-                .anyMatch(it -> it.name().equals(node) && it.symptom() == SickNode.Symptom.HUNG)) {
+        if (cluster.hangs(node)) {
             cause = Cause.HUNG;
         } else if (contacts.timesOut(node) && (isUnheard || othersAnswer(node, cluster))) {
             cause = Cause.UNRESPONSIVE;
@@ -124,7 +124,7 @@ record NodeFault(Cause cause, String node, List<String> peers) {
                 faults.add(
                         new NodeFault(
                                 sick.symptom() == SickNode.Symptom.SILENT
-                                        ? Cause.CUT_OFF
+                                        ? Cause.SILENT
                                         : Cause.SLOW,
                                 sick.name(),
                                 sick.seenBy()));
