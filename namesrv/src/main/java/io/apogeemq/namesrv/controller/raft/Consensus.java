@@ -70,6 +70,7 @@ public interface Consensus extends AutoCloseable {
     /**
      * Makes exactly these controllers the members, in one change. The added ones must run. It succeeds
      * if they are the members already, and no other change is under way. May block for seconds.
+     * A leader that is not among them makes way and fails, so repeat the call with the next one.
      */
     CompletableFuture<Void> setMembers(Map<String, String> byId);
 

@@ -1,6 +1,7 @@
 package io.apogeemq.namesrv.controller.raft;
 
 import java.io.IOException;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
@@ -8,11 +9,14 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.ProtoUtils;
 
 /**
  * The votes of a member that is being added. Ratis gives none until a leader has told it that it belongs to the group.
@@ -24,6 +28,8 @@ import org.apache.ratis.util.LifeCycle;
  * <p>Threads: safe for any thread; waits for the disk.
  */
 final class EarlyVotes {
+    private static final long WAIT_FOR_LEADER_MILLIS = 3_000;
+
     private final Supplier<RaftServer.Division> division;
     private long votedTerm = -1; // guarded by this
 
@@ -51,13 +57,7 @@ final class EarlyVotes {
         if (isGranted && !vote.getPreVote()) {
             votedTerm = term;
             self.getRaftServer()
-                    .appendEntries(
-                            AppendEntriesRequestProto.newBuilder()
-                                    .setServerRequest(route)
-                                    .setLeaderTerm(term)
-                                    .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
-                                    .setInitializing(true)
-                                    .build());
+                    .appendEntries(emptyAppend(route, term).setInitializing(true).build());
             isGranted = store(self, vote);
         }
         return RequestVoteReplyProto.newBuilder()
@@ -70,6 +70,43 @@ final class EarlyVotes {
                                 .setSuccess(isGranted))
                 .setTerm(self.getInfo().getCurrentTerm())
                 .build();
+    }
+
+    /**
+     * After a restart in the middle of its change, an added member is joining again, though it may have the longest log.
+     * Only a leader's call starts its election timer, so this makes one up.
+     */
+    void standIfNobodyLeads() throws IOException {
+        if (!isJoining()) {
+            return;
+        }
+        RaftServer.Division self = division.get();
+        DivisionInfo info = self.getInfo();
+        synchronized (self) {
+            if (isJoining()
+                    && info.getRoleInfoProto().getRoleElapsedTimeMs() > WAIT_FOR_LEADER_MILLIS) {
+                RaftPeerId leader =
+                        Objects.requireNonNullElse(
+                                info.getLeaderId(), RaftPeerId.valueOf("nobody"));
+                var route =
+                        RaftRpcRequestProto.newBuilder()
+                                .setRequestorId(leader.toByteString())
+                                .setRaftGroupId(
+                                        ProtoUtils.toRaftGroupIdProtoBuilder(
+                                                self.getMemberId().getGroupId()));
+                ((RaftServerAsynchronousProtocol) self)
+                        .appendEntriesAsync(
+                                emptyAppend(route.build(), info.getCurrentTerm()).build());
+            }
+        }
+    }
+
+    private static AppendEntriesRequestProto.Builder emptyAppend(
+            RaftRpcRequestProto route, long term) {
+        return AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(route)
+                .setLeaderTerm(term)
+                .setLeaderCommit(RaftLog.INVALID_LOG_INDEX);
     }
 
     /** Ratis reads the vote at its next start. Until then {@code votedTerm} stands for it. */

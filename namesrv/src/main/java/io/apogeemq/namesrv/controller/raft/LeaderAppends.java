@@ -57,9 +57,10 @@ final class LeaderAppends {
         followers.put(follower.getId().toString(), follower);
     }
 
-    /** The member with the longest log among those that answer. In a quiet group a dead one has the whole log too. */
-    Optional<RaftPeerId> successor() {
+    /** The member with the longest log among these, if it answers. In a quiet group a dead one has the whole log too. */
+    Optional<RaftPeerId> successor(Set<String> ids) {
         return roster.others().stream()
+                .filter(ids::contains)
                 .map(followers::get)
                 .filter(it -> it != null && silentMillis(it) < calls.timeout().toMillis())
                 .max(

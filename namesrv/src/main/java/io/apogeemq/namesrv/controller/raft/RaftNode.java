@@ -73,6 +73,7 @@ public final class RaftNode implements Consensus {
     private final LeaderAppends appends;
     private final RaftLink link;
     private final RaftServer server;
+    private final EarlyVotes earlyVotes = new EarlyVotes(this::division);
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong nextCall = new AtomicLong();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -127,7 +128,7 @@ public final class RaftNode implements Consensus {
                             identity,
                             roster,
                             voters,
-                            new EarlyVotes(this::division),
+                            earlyVotes,
                             candidates,
                             divergence);
             this.changes = new MemberChanges(config, client, identity, roster, this::division);
@@ -249,14 +250,17 @@ public final class RaftNode implements Consensus {
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             fail("Raft can't be watched: " + e);
         }
     }
 
-    private void check() {
+    private void check() throws IOException {
         if (!division().getInfo().getLifeCycleState().isClosingOrClosed()) {
             calls.probe();
+            if (isMember() && !newcomer.isNew()) {
+                earlyVotes.standIfNobodyLeads();
+            }
             RatisThreads.findDead(division())
                     .ifPresent(name -> fail("Raft's thread " + name + " has died"));
         } else if (link.isDismissed() || !isMember() && !newcomer.isNew()) {
@@ -314,7 +318,26 @@ public final class RaftNode implements Consensus {
 
     @Override
     public CompletableFuture<Void> setMembers(Map<String, String> byId) {
-        return asLeader(() -> changes.set(byId));
+        return asLeader(
+                () -> byId.containsKey(config.selfId()) ? changes.set(byId) : makeWayFor(byId));
+    }
+
+    /**
+     * Ratis lets no leaving member stand for election. If one led the change and was interrupted, it could have the
+     * longest log, and nobody would lead again. So one that stays must lead, and is added first if there is none.
+     */
+    private CompletableFuture<Void> makeWayFor(Map<String, String> byId) {
+        var repeat =
+                CompletableFuture.<Void>failedFuture(
+                        notLeader("a controller that stays must make this change"));
+        Optional<RaftPeerId> successor = appends.successor(byId.keySet());
+        if (successor.isPresent()) {
+            LeadTransfer.handOver(division(), successor.get());
+            return repeat;
+        }
+        Map<String, String> both = new TreeMap<>(members());
+        both.putAll(byId);
+        return changes.set(both).thenCompose(added -> repeat);
     }
 
     @Override
@@ -322,7 +345,8 @@ public final class RaftNode implements Consensus {
         if (isStopping() || !isLeading()) {
             return;
         }
-        appends.successor().ifPresent(it -> LeadTransfer.handOver(division(), it));
+        appends.successor(members().keySet())
+                .ifPresent(it -> LeadTransfer.handOver(division(), it));
     }
 
     private CompletableFuture<Void> asLeader(Supplier<CompletableFuture<Void>> change) {
@@ -338,6 +362,9 @@ public final class RaftNode implements Consensus {
 
     @Override
     public void serve(RemotingCommand request, Reply reply) throws IOException {
+        if (isStopping()) {
+            throw new RequestRefused(ResponseCode.SYSTEM_BUSY, "the controller is stopping");
+        }
         link.serve(request, reply);
     }
 

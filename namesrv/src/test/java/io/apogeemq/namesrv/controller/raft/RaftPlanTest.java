@@ -107,6 +107,55 @@ class RaftPlanTest extends RaftGroupFixture {
         set("n0", "n1", "n2");
     }
 
+    /** No member that stays gets the entry that begins to drop the leader, until all have restarted. */
+    @Test
+    @GateOnly
+    void allMembersRestartWhileTheLeaderIsReplaced() {
+        ControllerState expected = stoppedSingleMember();
+        start("n0", JOIN);
+        join("n1");
+        BiPredicate<String, LogEntryProto> dropsOne =
+                (to, entry) ->
+                        entry.getConfigurationEntry().getPeersCount() == 1
+                                && entry.getConfigurationEntry().getOldPeersCount() > 0;
+        var logged =
+                CompletableFuture.anyOf(
+                        running.get("n0").withhold(dropsOne), running.get("n1").withhold(dropsOne));
+        await().atMost(LONG)
+                .until(
+                        () -> leader().node.setMembers(peers.tailMap("n1")),
+                        attempt -> logged.isDone());
+
+        stopAll();
+        peers.keySet().forEach(this::startJoining);
+
+        set("n1");
+        assertEquals(expected, confirmedState());
+    }
+
+    @Test
+    @GateOnly
+    void anAddedMemberMayLeadAfterARestartInTheMiddleOfAChange() {
+        ControllerState expected = stoppedSingleMember();
+        start("n0", JOIN);
+        join("n1", "n2");
+        List.of("n1", "n2").forEach(id -> running.get(id).mute(true));
+        RaftMember old = leader();
+        old.lose(to -> false, to -> old.node.members().size() == 3);
+        await().atMost(LONG)
+                .until(
+                        () -> old.node.setMembers(peers),
+                        attempt -> running.get("n1").node.members().size() == 3);
+        await().atMost(LONG).until(() -> !running.get("n1").node.isNewcomer());
+        stopAll();
+
+        start("n0", JOIN);
+        running.get("n0").mute(true);
+        startJoining("n1");
+
+        assertEquals(expected, confirmedState());
+    }
+
     @Test
     void twoEmptiedMembersFollowTheThirdThoughThePlanListsAFourth() throws IOException {
         list("n1", "n4", "n7");
