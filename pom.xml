@@ -80,6 +80,7 @@
         <postgresql.version>42.7.13</postgresql.version>
         <mariadb.version>3.5.6</mariadb.version>
         <rocketmq5.version>5.5.1</rocketmq5.version>
+        <rocketmq51.version>5.1.4</rocketmq51.version>
         <servers48.version>4.8.0</servers48.version>
         <servers49.version>4.9.7</servers49.version>
         <rocketmq4.version>4.9.8</rocketmq4.version>
@@ -745,6 +746,7 @@
             <modules>
                 <module>distribution/e2e/peers/servers48</module>
                 <module>distribution/e2e/peers/servers49</module>
+                <module>distribution/e2e/peers/rocketmq51</module>
             </modules>
             <properties>
                 <nightly>true</nightly>

@@ -268,6 +268,7 @@
                         <test.postgres>${test.postgres}</test.postgres>
                         <apogeemq.archive>${project.basedir}/../target/apogeemq-${project.version}.tar.gz</apogeemq.archive>
                         <peer.rocketmq5.dir>${project.basedir}/peers/rocketmq5/target</peer.rocketmq5.dir>
+                        <peer.rocketmq51.dir>${project.basedir}/peers/rocketmq51/target</peer.rocketmq51.dir>
                         <peer.rocketmq4.dir>${project.basedir}/peers/rocketmq4/target</peer.rocketmq4.dir>
                         <peer.servers48.dir>${project.basedir}/peers/servers48/target</peer.servers48.dir>
                         <peer.servers49.dir>${project.basedir}/peers/servers49/target</peer.servers49.dir>
@@ -317,6 +318,19 @@
                 <dependency>
                     <groupId>io.apogeemq</groupId>
                     <artifactId>apogeemq-peer-servers49</artifactId>
+                    <version>${project.version}</version>
+                    <type>pom</type>
+                    <scope>test</scope>
+                    <exclusions>
+                        <exclusion>
+                            <groupId>*</groupId>
+                            <artifactId>*</artifactId>
+                        </exclusion>
+                    </exclusions>
+                </dependency>
+                <dependency>
+                    <groupId>io.apogeemq</groupId>
+                    <artifactId>apogeemq-peer-rocketmq51</artifactId>
                     <version>${project.version}</version>
                     <type>pom</type>
                     <scope>test</scope>

@@ -45,12 +45,11 @@ final class DefaultClientsScenario {
     }
 
     private String run() throws Exception {
-        for (int member = 1; member <= 2; member++) {
-            startPush("push", member, "spread", "single", "delayed", "halves");
-            startPush("orderly", member, "keyed");
+        if (Boolean.getBoolean("traffic.bySet")) {
+            startBySet();
+        } else {
+            startEveryWay();
         }
-        startSimple();
-        startSenders();
         while (!app.isStopped()) {
             Expect.pause();
         }
@@ -58,18 +57,36 @@ final class DefaultClientsScenario {
         return "";
     }
 
+    private void startBySet() throws Exception {
+        String[] sets = {"broker-a", "broker-b", "broker-c"};
+        startPush("allSets", 1, sets);
+        Producer producer = producer(sets);
+        for (String set : sets) {
+            repeat(producer, set, (body, key) -> message(set, body).build());
+        }
+    }
+
+    private void startEveryWay() throws Exception {
+        for (int member = 1; member <= 2; member++) {
+            startPush("push", member, "spread", "single", "delayed", "halves");
+            startPush("orderly", member, "keyed");
+        }
+        startSimple();
+        startSenders();
+    }
+
+    private Producer producer(String... names) throws Exception {
+        String[] topics = Stream.of(names).map(prefix::concat).toArray(String[]::new);
+        return started(
+                sdk.newProducerBuilder()
+                                .setClientConfiguration(app.configuration())
+                                .setTopics(topics)
+                                .setTransactionChecker(it -> TransactionResolution.COMMIT)
+                        ::build);
+    }
+
     private void startSenders() throws Exception {
-        String[] topics =
-                Stream.of("spread", "single", "keyed", "delayed", "halves")
-                        .map(prefix::concat)
-                        .toArray(String[]::new);
-        Producer producer =
-                started(
-                        sdk.newProducerBuilder()
-                                        .setClientConfiguration(app.configuration())
-                                        .setTopics(topics)
-                                        .setTransactionChecker(it -> TransactionResolution.COMMIT)
-                                ::build);
+        Producer producer = producer("spread", "single", "keyed", "delayed", "halves");
         repeat(producer, "sync", (body, key) -> message("spread", body).build());
         diary.repeat("async", (body, key) -> producer.sendAsync(message("spread", body).build()));
         repeat(

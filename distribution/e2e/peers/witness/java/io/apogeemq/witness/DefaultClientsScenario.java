@@ -38,6 +38,7 @@ import org.apache.rocketmq.common.message.MessageExt;
  */
 final class DefaultClientsScenario {
     private static final int REQUEST_TIMEOUT_MILLIS = 3000;
+    private static final boolean IS_BY_SET = Boolean.getBoolean("traffic.bySet");
     private static final MessageQueueSelector BY_KEY =
             (queues, message, key) -> queues.get((Integer) key % queues.size());
 
@@ -69,20 +70,38 @@ final class DefaultClientsScenario {
         producer.setTransactionListener(new Committing());
         producer.start();
         awaitRoute(producer);
+        if (IS_BY_SET) {
+            startBySet();
+        } else {
+            startEveryWay();
+        }
+        bench.nextLine();
+        diary.stopSending();
+        return "";
+    }
+
+    private void startBySet() throws Exception {
+        String[] sets = {"broker-a", "broker-b", "broker-c"};
+        open(1);
+        listen(consumer("allSets", 1, sets), "allSets", 1);
+        for (String set : sets) {
+            diary.repeat(set, (body, key) -> checked(producer.send(message(set, body))));
+        }
+    }
+
+    private void startEveryWay() throws Exception {
         for (int member = 1; member <= 2; member++) {
             startConsumers(member);
         }
         startReplier();
         startSendingBack();
         startSenders();
-        bench.nextLine();
-        diary.stopSending();
-        return "";
     }
 
     /** On a busy machine, a cold JVM needs more than the default timeout for its first request. */
     private void awaitRoute(DefaultMQProducer client) {
-        Expect.success(() -> client.fetchPublishMessageQueues(prefix + "spread"));
+        String topic = prefix + (IS_BY_SET ? "broker-a" : "spread");
+        Expect.success(() -> client.fetchPublishMessageQueues(topic));
     }
 
     /** The producer has connections of its own, since consumers also send heartbeats to slaves. */
@@ -142,12 +161,16 @@ final class DefaultClientsScenario {
         return Diary.DONE;
     }
 
-    private void startConsumers(int member) throws Exception {
-        // A consumer's start fails for good if its connection to a NameServer is slow to open.
+    /** A consumer's start fails for good if its connection to a NameServer is slow to open. */
+    private void open(int member) throws Exception {
         var opener = new DefaultMQProducer(prefix + "opener", bench.user().hook());
         configure(opener, "member" + member);
         opener.start();
         awaitRoute(opener);
+    }
+
+    private void startConsumers(int member) throws Exception {
+        open(member);
         listen(consumer("push", member, "spread", "single", "delayed", "halves"), "push", member);
         if (pops) {
             DefaultMQPushConsumer popping = consumer("pop", member, "spread");

@@ -12,7 +12,9 @@ import java.util.regex.Pattern;
 /** A release of Apache RocketMQ whose programs take part in tests. */
 public enum Peer {
     ROCKETMQ_5("peer.rocketmq5.dir"),
-    ROCKETMQ_4("peer.rocketmq4.dir");
+    ROCKETMQ_4("peer.rocketmq4.dir"),
+    /** It holds on to a NameServer longer than the others. Only the nightly profile builds it. */
+    ROCKETMQ_5_1("peer.rocketmq51.dir");
 
     private static final Pattern SERVER_JAR =
             Pattern.compile(

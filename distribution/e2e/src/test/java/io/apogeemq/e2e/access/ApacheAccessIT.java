@@ -69,7 +69,7 @@ class ApacheAccessIT {
                     new Setup(Peer.ROCKETMQ_4, SerializeType.JSON, true, Model.PLAIN_ACL));
         }
         List<Setup> all = new ArrayList<>();
-        for (Peer peer : Peer.values()) {
+        for (Peer peer : List.of(Peer.ROCKETMQ_5, Peer.ROCKETMQ_4)) {
             for (SerializeType encoding : SerializeType.values()) {
                 boolean isJson = encoding == SerializeType.JSON;
                 all.add(new Setup(peer, encoding, isJson, Model.PLAIN_ACL));

@@ -17,10 +17,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** A program that sends and consumes in every way that its client has, and writes a {@link Diary}. */
 enum Application {
     APACHE4(Way.POP, Way.ORDERLY_POP, Way.SIMPLE),
+    APACHE51(Way.ORDERLY_POP, Way.SIMPLE),
     APACHE5(Way.ORDERLY_POP, Way.SIMPLE),
     SDK(Way.ONE_WAY, Way.REQUEST, Way.REPLIER, Way.PULL, Way.POP, Way.ORDERLY_POP, Way.SEND_BACK),
     OURS(Way.SIMPLE);
@@ -29,6 +31,7 @@ enum Application {
     static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(30);
 
     private static final String SCENARIO = "default-clients";
+    private static final String BY_SET = "-Dtraffic.bySet=true";
 
     private final List<Way> lacks;
 
@@ -48,6 +51,16 @@ enum Application {
                     nodes.optionsOfApachesClient());
         }
 
+        /** Where applications use only the light ways of {@link Way#BY_SET}. */
+        Site bySet() {
+            return new Site(
+                    host,
+                    nameServers,
+                    endpoints,
+                    user,
+                    Stream.concat(javaOptions.stream(), Stream.of(BY_SET)).toList());
+        }
+
         /** With the addresses of the first nodes only. */
         Site first(int nodes) {
             UnaryOperator<String> cut =
@@ -63,8 +76,24 @@ enum Application {
         this.lacks = List.of(lacks);
     }
 
-    Set<Way> ways() {
-        return EnumSet.complementOf(EnumSet.copyOf(lacks));
+    static Application[] usual() {
+        return new Application[] {APACHE4, APACHE5, SDK, OURS};
+    }
+
+    static List<Application> chosenOr(Application... usual) {
+        String chosen = System.getProperty("nodes.applications", "").toUpperCase(Locale.ROOT);
+        return chosen.isEmpty()
+                ? List.of(usual)
+                : Stream.of(chosen.split(",", -1)).map(Application::valueOf).toList();
+    }
+
+    Set<Way> ways(Site site) {
+        if (site.javaOptions.contains(BY_SET)) {
+            return Way.BY_SET;
+        }
+        Set<Way> ways = EnumSet.complementOf(EnumSet.copyOf(lacks));
+        ways.removeAll(Way.BY_SET);
+        return ways;
     }
 
     String prefix() {
@@ -74,6 +103,7 @@ enum Application {
     Running start(Site site, Path diary, Duration interval) {
         return switch (this) {
             case APACHE4 -> startApaches(Peer.ROCKETMQ_4, site, diary, interval);
+            case APACHE51 -> startApaches(Peer.ROCKETMQ_5_1, site, diary, interval);
             case APACHE5 -> startApaches(Peer.ROCKETMQ_5, site, diary, interval);
             case SDK -> startSdk(site, diary);
             case OURS -> startOurs(site, diary, interval);
@@ -91,7 +121,7 @@ enum Application {
             witness.signAs(site.user);
         }
         witness.begin(SCENARIO);
-        witness.say(prefix() + " " + interval.toMillis() + " " + ways().contains(Way.POP));
+        witness.say(prefix() + " " + interval.toMillis() + " " + ways(site).contains(Way.POP));
         witness.say(diary.toString());
         Runnable stop =
                 () -> {

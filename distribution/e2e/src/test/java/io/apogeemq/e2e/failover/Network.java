@@ -31,7 +31,7 @@ public final class Network implements AutoCloseable {
 
     private final Path folder;
     private final List<OsProcess> holders = new ArrayList<>(); // the router's is the first
-    private final List<String> rules = new ArrayList<>();
+    private final List<Runnable> repairs = new ArrayList<>();
     private final Optional<String> obstacle;
     private int subnet;
     private Host router;
@@ -127,14 +127,24 @@ public final class Network implements AutoCloseable {
 
     /** Drops the packets of one direction. Neither side is told. */
     void drop(Host from, Host to) {
-        String rule = "from " + from.ip() + " to " + to.ip() + " blackhole";
-        run(router, "ip rule add " + rule);
-        rules.add(rule);
+        addRule(router, "from " + from.ip() + " to " + to.ip() + " blackhole");
+    }
+
+    /** Refuses connections to a port. Open ones are reset if the kernel can, or else time out. */
+    void refuse(Host from, Host to, int port) {
+        String rule = "to %s ipproto tcp dport %d prohibit".formatted(to.ip(), port);
+        addRule(from, rule);
+        run(from, "ss --kill --tcp dst %s:%d || true".formatted(to.ip(), port));
+    }
+
+    private void addRule(Host host, String rule) {
+        run(host, "ip rule add " + rule);
+        repairs.add(() -> run(host, "ip rule delete " + rule));
     }
 
     void heal() {
-        rules.forEach(rule -> run(router, "ip rule delete " + rule));
-        rules.clear();
+        repairs.forEach(Runnable::run);
+        repairs.clear();
     }
 
     private void run(Host host, String script) {

@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -90,7 +89,7 @@ class NodesUnderTrafficIT {
     @Test
     @GateOnly
     void nodesRestartUnnoticed() throws IOException {
-        startNodes(Application.values());
+        startNodes(Application.usual());
         for (int move = 1; move <= MOVES; move++) {
             String node = nodes.names().get((move - 1) % 3);
             nodes.mqadmin("checkNodes --wait 180 --stop " + node);
@@ -141,7 +140,7 @@ class NodesUnderTrafficIT {
     void faultsLoseNothingAcknowledged() throws IOException {
         startNodes(
                 Nightly.IS_ON
-                        ? Application.values()
+                        ? Application.usual()
                         : new Application[] {Application.APACHE5, Application.SDK});
         String faults = System.getProperty("nodes.faults", Nightly.IS_ON ? ALL_FAULTS : "kill-2");
         int number = 0;
@@ -165,7 +164,7 @@ class NodesUnderTrafficIT {
     @Test
     @Nightly
     void oneNodeBecomesThree() throws IOException {
-        startNodes(1, 3, Application.values());
+        startNodes(1, 3, Application.usual());
         add(1, 2);
         killAndStart(1); // the applications know only the first NameServer
         assertChangesUnnoticed();
@@ -174,7 +173,7 @@ class NodesUnderTrafficIT {
     @Test
     @Nightly
     void aFourthNodeJoinsAndOneWithAControllerLeaves() throws IOException {
-        startNodes(3, 4, Application.values());
+        startNodes(3, 4, Application.usual());
         add(3);
         killAndStart(3);
         remove(0);
@@ -186,7 +185,7 @@ class NodesUnderTrafficIT {
     @Test
     @Nightly
     void fiveNodesBecomeThree() throws IOException {
-        startNodes(5, 5, Application.values());
+        startNodes(5, 5, Application.usual());
         remove(0, 1);
         killAndStart(2);
         assertChangesUnnoticed();
@@ -279,21 +278,12 @@ class NodesUnderTrafficIT {
         Traffic.assertNone("noticed", rows, row -> true, it -> !it.isClean());
     }
 
-    private Traffic newTraffic(Application... usual) throws IOException {
-        String chosen = System.getProperty("nodes.applications", "").toUpperCase(Locale.ROOT);
-        return new Traffic(
-                folder,
-                chosen.isEmpty()
-                        ? List.of(usual)
-                        : Stream.of(chosen.split(",", -1)).map(Application::valueOf).toList());
-    }
-
     private void startNodes(Application... usual) throws IOException {
         startNodes(3, 3, usual);
     }
 
     private void startNodes(int founders, int machines, Application... usual) throws IOException {
-        traffic = newTraffic(usual);
+        traffic = new Traffic(folder, Application.chosenOr(usual));
         Host desk = network.newHost();
         Map<String, Host> hosts = new HashMap<>();
         if (Nightly.IS_ON && network.obstacle().isEmpty()) {
@@ -313,7 +303,7 @@ class NodesUnderTrafficIT {
     }
 
     private void startBrokers() throws IOException {
-        traffic = newTraffic(Application.values());
+        traffic = new Traffic(folder, Application.chosenOr(Application.usual()));
         List<Integer> gateways =
                 Stream.generate(TestPorts::next).limit(ElectedGroup.MEMBERS).toList();
         group =

@@ -29,7 +29,7 @@ class NodesUpgradeIT {
         Install old = Install.in(folder.resolve("old"), Path.of(Install.property("upgrade.from")));
         assumeTrue(Files.exists(old.script("mqnode")), "that release has no nodes");
         try (Network network = new Network(folder.resolve("network"));
-                Traffic traffic = new Traffic(folder, List.of(Application.values()))) {
+                Traffic traffic = new Traffic(folder, List.of(Application.usual()))) {
             Host desk = network.newHost();
             try (ThreeNodes nodes =
                     new ThreeNodes(folder, desk, ThreeNodes.onLoopback(desk), old)) {

@@ -50,9 +50,13 @@ final class OurApplication {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         var application = new OurApplication(arguments);
-        application.startConsumers(1);
-        application.startConsumers(2);
-        application.startSenders();
+        if (Boolean.getBoolean("traffic.bySet")) {
+            application.startBySet();
+        } else {
+            application.startConsumers(1);
+            application.startConsumers(2);
+            application.startSenders();
+        }
         System.in.read();
         application.diary.stopSending();
         System.out.println("stopped");
@@ -74,6 +78,13 @@ final class OurApplication {
 
     private Producer.Builder producer(String group) {
         return Producer.builder().connections(ofProducers).group(prefix + group);
+    }
+
+    private void startBySet() {
+        consumer(ofProducers, Way.ALL_SETS).listener(noting(Way.ALL_SETS, 1)).build();
+        for (String set : Way.ALL_SETS.topics()) {
+            diary.repeat(set, (body, key) -> checked(producer.send(message(set, body))));
+        }
     }
 
     private void startSenders() {

@@ -13,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -94,6 +95,17 @@ final class Tally {
         }
     }
 
+    /** A send that has ended; its failure is empty if it was acknowledged. */
+    record Attempt(long begun, long ended, String failure) {
+        boolean hasFailed() {
+            return !failure.isEmpty();
+        }
+
+        long millis() {
+            return ended - begun;
+        }
+    }
+
     private record Delivery(long millis, Sent message, Way group, String member, String place) {}
 
     Tally(Set<Way> ways) {
@@ -130,6 +142,21 @@ final class Tally {
 
     private Stream<Way> readers(Sent message) {
         return ways.stream().filter(it -> it.reads(message.way));
+    }
+
+    /** Those that were under way at some moment of this time, in their order. */
+    List<Attempt> attempts(Way way, long from, long to) {
+        return messages.get(way).values().stream()
+                .filter(it -> it.ended >= from && it.begun < to)
+                .map(it -> new Attempt(it.begun, it.ended, it.failure))
+                .toList();
+    }
+
+    /** When each message of this way was first delivered. */
+    LongStream arrivals(Way way) {
+        return messages.get(way).values().stream()
+                .filter(it -> !it.deliveries.isEmpty())
+                .mapToLong(it -> it.deliveries.get(0).millis);
     }
 
     boolean hasSentAfter(long millis) {

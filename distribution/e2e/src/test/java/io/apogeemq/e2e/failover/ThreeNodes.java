@@ -148,10 +148,14 @@ public final class ThreeNodes implements AutoCloseable {
 
     /** Adds settings of brokers to each {@code node.conf}. */
     public void configure(Map<String, String> settings) throws IOException {
-        List<String> lines = settings.entrySet().stream().map(Object::toString).toList();
         for (String node : founders) {
-            Files.write(folder.resolve("cluster/" + node + "/node.conf"), lines, APPEND);
+            configure(node, settings);
         }
+    }
+
+    public void configure(String node, Map<String, String> settings) throws IOException {
+        List<String> lines = settings.entrySet().stream().map(Object::toString).toList();
+        Files.write(folder.resolve("cluster/" + node + "/node.conf"), lines, APPEND);
     }
 
     public void start(String node) {
@@ -184,7 +188,7 @@ public final class ThreeNodes implements AutoCloseable {
         }
     }
 
-    void stop(String node) {
+    public void stop(String node) {
         process(node).terminate();
         expectSuccess(process(node));
     }
@@ -251,6 +255,14 @@ public final class ThreeNodes implements AutoCloseable {
     int exitCodeOf(String command) {
         try (OsProcess tool = beginMqadmin(command)) {
             return tool.awaitExit(Deadline.LONG);
+        }
+    }
+
+    /** Whatever its exit code is. */
+    String outputOf(String command) {
+        try (OsProcess tool = beginMqadmin(command)) {
+            tool.awaitExit(Deadline.LONG);
+            return String.join("\n", tool.out());
         }
     }
 

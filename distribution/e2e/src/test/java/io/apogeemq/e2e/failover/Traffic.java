@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -54,11 +55,11 @@ final class Traffic implements AutoCloseable {
         private final Tally tally;
         private long bytesRead;
 
-        Run(Application application, Path diary, Application.Running running) {
+        Run(Application application, Set<Way> ways, Path diary, Application.Running running) {
             this.application = application;
             this.diary = diary;
             this.running = running;
-            this.tally = new Tally(application.ways());
+            this.tally = new Tally(ways);
         }
 
         Tally tally() {
@@ -98,12 +99,21 @@ final class Traffic implements AutoCloseable {
     void start(Application.Site site, Duration routeInterval) {
         for (Application application : applications) {
             Path diary = folder.resolve(application + "/diary.txt").toAbsolutePath();
-            runs.add(new Run(application, diary, application.start(site, diary, routeInterval)));
+            runs.add(
+                    new Run(
+                            application,
+                            application.ways(site),
+                            diary,
+                            application.start(site, diary, routeInterval)));
             // Several cold JVMs at once would miss their own timeouts on a small machine.
             if (!await(() -> runs.get(runs.size() - 1).tally().hasSentAfter(1))) {
                 throw new AssertionError("an application has not started: " + unsteady());
             }
         }
+        awaitSteady();
+    }
+
+    void awaitSteady() {
         if (!await(() -> unsteady().isEmpty())) {
             throw new AssertionError("the applications have not settled: " + unsteady());
         }
@@ -119,6 +129,11 @@ final class Traffic implements AutoCloseable {
             }
         }
         return found;
+    }
+
+    /** With all that its diary has by now. */
+    Tally tallyOf(Application application) {
+        return runs.get(applications.indexOf(application)).tally();
     }
 
     /** What follows counts in a column of this name. */

@@ -1,6 +1,7 @@
 package io.apogeemq.e2e.failover;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** A way to send, or a group with its way to consume. Each application has its own topics and groups. */
@@ -20,7 +21,14 @@ enum Way {
     ORDERLY_POP("orderlyPop", 2, "keyed"),
     SIMPLE("simple", 1, "spread"),
     SEND_BACK("sendBack", 1, "single"),
-    REPLIER("replier", 1, "requests");
+    REPLIER("replier", 1, "requests"),
+    SET_A("broker-a", 0, "broker-a"),
+    SET_B("broker-b", 0, "broker-b"),
+    SET_C("broker-c", 0, "broker-c"),
+    ALL_SETS("allSets", 1, "broker-a", "broker-b", "broker-c");
+
+    /** Each topic is only on the replica set of its name, so no retry elsewhere hides that set. */
+    static final Set<Way> BY_SET = Set.of(SET_A, SET_B, SET_C, ALL_SETS);
 
     /** For {@code mqadmin apply}; the argument is the application's prefix. */
     static final String TOPICS =

@@ -43,7 +43,9 @@ class GrowthIT {
     }
 
     @ParameterizedTest
-    @EnumSource(Peer.class)
+    @EnumSource(
+            value = Peer.class,
+            names = {"ROCKETMQ_5", "ROCKETMQ_4"})
     void losesNothingAndKeepsOrderWhereItSaysSo(Peer peer) {
         folder = Install.folderFor(GrowthIT.class).resolve(peer.name());
         namesrv = ServerProcess.namesrv(install, folder.resolve("namesrv"));

@@ -53,7 +53,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * in another way, it plays in the nightly one.
  */
 @ParameterizedClass
-@EnumSource(Peer.class)
+@EnumSource(
+        value = Peer.class,
+        names = {"ROCKETMQ_5", "ROCKETMQ_4"})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ApacheClientIT {
     private static final Path FOLDER = Install.folderFor(ApacheClientIT.class);

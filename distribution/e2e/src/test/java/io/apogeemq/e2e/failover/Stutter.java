@@ -1,0 +1,54 @@
+package io.apogeemq.e2e.failover;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.apogeemq.e2e.OsProcess;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+
+/** Halts something again and again, on a thread of its own. Safe for any thread. */
+public final class Stutter implements AutoCloseable {
+    private static final Duration SPELL = Duration.ofMillis(1500);
+
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final CompletableFuture<Void> ended;
+
+    Stutter(Runnable halt, Duration halted, Runnable resume, Duration running) {
+        Runnable repeat =
+                () -> {
+                    do {
+                        halt.run();
+                        closesWithin(halted);
+                        resume.run();
+                    } while (!closesWithin(running));
+                };
+        ended = CompletableFuture.runAsync(repeat, task -> new Thread(task, "stutter").start());
+    }
+
+    /** Stops a process for 1.5 s of every 3 s. */
+    public static Stutter of(OsProcess process) {
+        return of(process, SPELL, SPELL);
+    }
+
+    static Stutter of(OsProcess process, Duration halted, Duration running) {
+        return new Stutter(
+                () -> process.signal("STOP"), halted, () -> process.signal("CONT"), running);
+    }
+
+    private boolean closesWithin(Duration time) {
+        try {
+            return closed.await(time.toMillis(), MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true;
+        }
+    }
+
+    /** Returns when it runs again. */
+    @Override
+    public void close() {
+        closed.countDown();
+        ended.join();
+    }
+}
