@@ -11,11 +11,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 
 /**
- * Creates and deletes topics and groups on all brokers, and tries again while servers are away.
+ * Creates and deletes topics and groups on the masters of these broker names, and tries again while servers are away.
  *
  * <p>Threads: safe for any thread; each call has a client of its own.
  */
-record Administrator(String nameServers, List<Node> brokers) {
+record Administrator(String nameServers, List<String> brokers) {
 
     /** Creates a topic and waits until it is known on every broker. */
     void createTopic(String topic, int queuesPerBroker) {
@@ -51,8 +51,8 @@ record Administrator(String nameServers, List<Node> brokers) {
 
     private void onEachBroker(BiConsumer<AdminClient, String> call) {
         try (AdminClient admin = AdminClient.connect(nameServers)) {
-            for (Node broker : brokers) {
-                succeed(() -> call.accept(admin, broker.address()));
+            for (String broker : brokers) {
+                succeed(() -> call.accept(admin, admin.cluster().master(broker).address()));
             }
         }
     }

@@ -1,5 +1,7 @@
 package io.apogeemq.e2e.soak;
 
+import io.apogeemq.e2e.failover.Stutter;
+import io.apogeemq.remoting.client.FaultyProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +17,15 @@ final class Faults {
     private static final int LONGEST_PAUSE_MILLIS = 5000;
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** Long enough for the others to find the node sick. */
+    private static final int STUTTER_MILLIS = 12_000;
+
     private final Random random;
     private final Events events;
     private final List<Fault> faults = new ArrayList<>();
 
     /** What may go wrong with a target; the supplier begins it and returns what ends it. */
-    private record Fault(String name, Object target, Supplier<Runnable> begin) {}
+    private record Fault(String name, Object target, int leastMillis, Supplier<Runnable> begin) {}
 
     /** A fault that has begun. */
     private record Active(Fault fault, Events.Event event, long endNanos, Runnable end) {}
@@ -32,58 +37,65 @@ final class Faults {
 
     /** Something that may happen; one thing at a time happens to each target. */
     void add(String name, Object target, Supplier<Runnable> begin) {
-        faults.add(new Fault(name + " " + target, target, begin));
+        faults.add(new Fault(name + " " + target, target, 0, begin));
     }
 
-    /** Adds what may happen to a server while it runs. */
+    /** Adds what may happen to a node while it runs. */
     void addFor(Node node) {
         add(
                 "freeze",
                 node,
                 () -> {
-                    node.process().freeze();
-                    return node.process()::thaw;
+                    node.process().signal("STOP");
+                    return () -> node.process().signal("CONT");
                 });
+        faults.add(
+                new Fault(
+                        "stutter " + node,
+                        node,
+                        STUTTER_MILLIS,
+                        () -> Stutter.of(node.process())::close));
         add(
                 "slow down",
                 node,
                 () -> {
-                    node.proxy().delay(Duration.ofMillis(1 + random.nextInt(200)));
-                    return () -> node.proxy().delay(Duration.ZERO);
+                    Duration delay = Duration.ofMillis(1 + random.nextInt(200));
+                    node.proxies().forEach(it -> it.delay(delay));
+                    return () -> node.proxies().forEach(it -> it.delay(Duration.ZERO));
                 });
         add(
                 "cut off",
                 node,
                 () -> {
-                    node.proxy().cut();
+                    node.cutConnections();
                     return () -> {};
                 });
         add(
                 "silence",
                 node,
                 () -> {
-                    node.proxy().swallowOpenConnections();
+                    node.proxies().forEach(FaultyProxy::swallowOpenConnections);
                     // A host that is back resets them. Until then, or for two minutes, brokers keep
                     // queues for consumers that left unheard.
-                    return node.proxy()::cut;
+                    return node::cutConnections;
                 });
     }
 
-    /** Adds the ways in which a server may end. */
+    /** Adds the ways in which a node may end. */
     void addEndsOf(Node node) {
         add(
                 "kill",
                 node,
                 () -> {
-                    node.process().kill();
-                    return node.process()::start;
+                    node.process().close();
+                    return node::start;
                 });
         add(
                 "restart",
                 node,
                 () -> {
-                    node.process().stop();
-                    return node.process()::start;
+                    node.stop();
+                    return node::start;
                 });
     }
 
@@ -111,7 +123,7 @@ final class Faults {
 
     private void begin(List<Active> active) {
         Fault fault = faults.get(random.nextInt(faults.size()));
-        long length = millis(random.nextInt(LONGEST_MILLIS));
+        long length = millis((long) fault.leastMillis() + random.nextInt(LONGEST_MILLIS));
         if (active.stream().noneMatch(one -> one.fault().target().equals(fault.target()))) {
             Events.Event event = events.begin(fault.name());
             Runnable end = fault.begin().get();

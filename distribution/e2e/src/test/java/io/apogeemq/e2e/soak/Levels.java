@@ -54,6 +54,22 @@ record Levels(int threads, int sockets, int files, long heapKib, long directKib)
                 ask(pid, folder, "VM.native_memory", DIRECT));
     }
 
+    /** This JVM without its proxies, which also carry the nodes' connections. Each of their threads has one socket. */
+    static Levels ofClients(Path folder) {
+        int proxies =
+                (int)
+                        Thread.getAllStackTraces().keySet().stream()
+                                .filter(it -> it.getName().startsWith("proxy"))
+                                .count();
+        Levels all = of(ProcessHandle.current().pid(), folder);
+        return new Levels(
+                all.threads - proxies,
+                all.sockets - proxies,
+                all.files,
+                all.heapKib,
+                all.directKib);
+    }
+
     /** Whether this is about as much as before, or less. */
     boolean isLike(Levels before) {
         return threads <= before.threads + SLACK.threads

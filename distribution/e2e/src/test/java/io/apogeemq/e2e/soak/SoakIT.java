@@ -2,10 +2,14 @@ package io.apogeemq.e2e.soak;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.failover.ControllersView;
+import io.apogeemq.e2e.failover.ThreeNodes;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,13 +30,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Two NameServers, two brokers and our clients, for {@code soak.minutes}, while servers are killed,
+ * Three nodes and our clients, for {@code soak.minutes}, while nodes stutter or are killed,
  * restarted, frozen and cut off, and members, groups and topics come and go.
  *
  * <p>Nothing acknowledged is lost, and each delivery is as it has to be ({@link Deliveries}). After
  * each round of faults everything flows again within seconds. At the end clients and servers hold no
- * more than they did after the warm-up. One server of each kind is never restarted, so what it leaks
- * adds up.
+ * more than they did after the warm-up. One node is never restarted, so what it leaks adds up.
  */
 @DisabledIfSystemProperty(
         named = "soak.minutes",
@@ -61,31 +64,31 @@ class SoakIT {
     private final List<Node> nodes = new ArrayList<>();
 
     @Test
-    void keepsEveryPromiseAndLeaksNothing() {
+    void keepsEveryPromiseAndLeaksNothing() throws IOException {
         long seed = Long.getLong("soak.seed", 0);
         seed = seed == 0 ? TestSeed.get() : seed;
         say("soak.seed=" + seed + " soak.minutes=" + LENGTH.toMinutes() + " soak.rate=" + RATE);
         Faults faults = new Faults(new Random(seed), events);
         Set<String> threadsBefore = threads();
 
-        try {
-            Install install = Install.shared();
-            nodes.add(Node.namesrv(install, FOLDER, "namesrv-1"));
-            nodes.add(Node.namesrv(install, FOLDER, "namesrv-2"));
-            String nameServers = nodes.get(0).address() + ";" + nodes.get(1).address();
-            nodes.add(Node.broker(install, FOLDER, "broker-1", nameServers));
-            nodes.add(Node.broker(install, FOLDER, "broker-2", nameServers));
+        try (ThreeNodes cluster = Node.initCluster(FOLDER)) {
+            for (String name : cluster.names()) {
+                nodes.add(Node.behindProxies(name, cluster));
+            }
+            cluster.names().forEach(cluster::start);
+            awaitWhole();
             nodes.forEach(faults::addFor);
             faults.addEndsOf(nodes.get(0));
-            faults.addEndsOf(nodes.get(2));
+            faults.addEndsOf(nodes.get(1));
 
-            Traffic traffic = new Traffic(nameServers, nodes.subList(2, 4), events, this::violate);
+            List<String> sets = Node.PLAN.brokerNames().stream().sorted().toList();
+            Traffic traffic = new Traffic(Node.PLAN.nameServers(), sets, events, this::violate);
             try (traffic) {
                 Events.Event start = events.begin("first members join");
                 traffic.start(RATE);
                 start.end();
                 traffic.addGuests(faults);
-                run(faults, traffic, List.of(nodes.get(1), nodes.get(3)));
+                run(faults, traffic, List.of(nodes.get(2)));
             }
 
             assertEquals(0, traffic.pinnedBytes(), "bytes of buffers that clients did not release");
@@ -93,7 +96,7 @@ class SoakIT {
                     () -> newThreads(threadsBefore).isEmpty(),
                     () -> "left behind: " + newThreads(threadsBefore));
             for (Node node : nodes) {
-                assertEquals(List.of(), node.process().logged("ERROR"), node.name());
+                assertEquals(List.of(), node.loggedErrors(FOLDER), node.name());
             }
         } finally {
             nodes.forEach(Node::close);
@@ -141,16 +144,23 @@ class SoakIT {
     /** Silenced connections would stay for minutes. Clients open the ones that they need again. */
     private void cutConnections() {
         Events.Event cut = events.begin("cut off all servers");
-        nodes.forEach(node -> node.proxy().cut());
+        nodes.forEach(Node::cutConnections);
         parkFor(RECONNECTING);
+        awaitWhole(); // a master holds other things than a slave
         cut.end();
+    }
+
+    private static void awaitWhole() {
+        try (AdminClient admin = AdminClient.connect(Node.PLAN.nameServers())) {
+            new ControllersView(admin, Node.PLAN).awaitWhole();
+        }
     }
 
     private Map<String, Levels> levels(List<Node> survivors) {
         Map<String, Levels> levels = new TreeMap<>();
-        levels.put("clients", Levels.of(ProcessHandle.current().pid(), FOLDER));
+        levels.put("clients", Levels.ofClients(FOLDER));
         for (Node node : survivors) {
-            levels.put(node.name(), Levels.of(node.process().process().pid(), FOLDER));
+            levels.put(node.name(), Levels.of(node.process().pid(), FOLDER));
         }
         return levels;
     }

@@ -31,6 +31,8 @@ import java.util.function.Consumer;
  * <p>Threads: confined to the test's thread, which owns the senders and the clients.
  */
 final class Traffic implements AutoCloseable {
+    static final Duration ROUTE_INTERVAL = Duration.ofSeconds(2);
+
     private static final String PLAIN = "plain";
     private static final String ORDERED = "ordered";
     private static final String DELAYED = "delayed";
@@ -41,7 +43,7 @@ final class Traffic implements AutoCloseable {
     private static final Duration SHORT_DELAY = Duration.ofSeconds(2); // of that level
 
     private final String nameServers;
-    private final List<Node> brokers;
+    private final List<String> brokers;
     private final Administrator administrator;
     private final Events events;
     private final Consumer<String> violations;
@@ -54,7 +56,7 @@ final class Traffic implements AutoCloseable {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final Map<String, Integer> failedSends = new ConcurrentHashMap<>(); // by exception
 
-    Traffic(String nameServers, List<Node> brokers, Events events, Consumer<String> violations) {
+    Traffic(String nameServers, List<String> brokers, Events events, Consumer<String> violations) {
         this.nameServers = nameServers;
         this.brokers = brokers;
         this.events = events;
@@ -72,6 +74,8 @@ final class Traffic implements AutoCloseable {
                             .nameServers(nameServers)
                             .name("application-" + i)
                             .eventLoops(loops)
+                            .routeRefreshInterval(ROUTE_INTERVAL)
+                            .heartbeatInterval(ROUTE_INTERVAL)
                             .build());
         }
         for (String topic : List.of(PLAIN, ORDERED, DELAYED, PAID)) {
@@ -109,9 +113,10 @@ final class Traffic implements AutoCloseable {
         Deliveries deliveries = new Deliveries("in-order", stream, 1, lanes, events, violations);
         applications.forEach(application -> join(deliveries, application));
         for (int i = 0; i < brokers.size(); i++) {
-            String broker = brokers.get(i).name();
+            String broker = brokers.get(i);
             int firstLane = i * QUEUES;
-            Producer producer = producer(applications.get(i), "ordered-senders");
+            Producer producer =
+                    producer(applications.get(i % applications.size()), "ordered-senders");
             AtomicInteger sent = new AtomicInteger();
             senders.start(
                     "send-ordered-" + i,
