@@ -114,6 +114,8 @@ final class SickNodes {
                                     .isPresent();
             case "task" ->
                     (isSick(address) && NETWORK_TASKS.contains(finding.text("task")))
+                            || (isStuck(address)
+                                    && finding.text("problem").contains("TimeoutException"))
                             || layout.now().nodes().stream()
                                     .filter(this::isSick)
                                     .anyMatch(it -> finding.text("problem").contains(it + ':'));
