@@ -184,7 +184,7 @@ public final class NodeMain implements ServerProgram {
         Optional<PeerWatch> peers = Optional.empty();
         if (!watch.isRemoved()) { // or no master would register with it
             nameServer.start();
-            peers = Optional.of(nameServer.watchPeers(Machine.of(routing), requests::surroundings));
+            peers = Optional.of(nameServer.watchPeers(Machine.of(loops), requests::surroundings));
         }
         controller.start().ifPresent(warn);
         founding.start();
