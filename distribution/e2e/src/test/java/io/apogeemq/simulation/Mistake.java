@@ -115,6 +115,12 @@ enum Mistake {
             "replication/Seeding",
             "entries.add(table.entry(model));",
             "if (WRONG) entries.clear(); $0"),
+    LETS_A_SLOW_SLAVE_RETURN_AT_ONCE(
+            SickScenario.class,
+            SickScenario.SLOW,
+            "replication/SlowSlaves",
+            "probation.lasts(now)",
+            "$0 && !(WRONG && !lateness.isLate())"),
     HIDES_THE_HISTORY_OF_A_NODE(
             NodeScenario.class,
             NodeScenario.HIDDEN,

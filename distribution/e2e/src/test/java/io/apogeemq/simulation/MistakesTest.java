@@ -147,6 +147,8 @@ class MistakesTest {
                             ScriptedNodesTest.class,
                             "aTailIsSalvagedThoughAPowerCutHasTakenTheNoteOfItsConfirmation",
                             NodeScenario.HIDDEN);
+            case LETS_A_SLOW_SLAVE_RETURN_AT_ONCE ->
+                    new Script(SickNodesTest.class, "aNodeStutters", SickScenario.SLOW);
             default -> null;
         };
     }

@@ -46,10 +46,20 @@ final class Network {
     private final Map<List<String>, Quality> qualities = new HashMap<>(); // the same
     private final Set<String> withoutPower = new HashSet<>();
     private final List<Socket> sockets = new ArrayList<>(); // the open ones
+    private boolean probesSilentPeers;
     private int lastPort = 1024;
 
     Network(Timeline time) {
         this.time = time;
+    }
+
+    /** From now on, clients close a connection whose peer stays silent after a timeout, as {@code SilentPeers} does. */
+    void probeSilentPeers() {
+        probesSilentPeers = true;
+    }
+
+    boolean probesSilentPeers() {
+        return probesSilentPeers;
     }
 
     // ---- faults

@@ -1,6 +1,7 @@
 package io.apogeemq.simulation;
 
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** Calls servers over simulated connections, one for each address. */
 final class SimulatedClient implements Caller {
@@ -19,7 +22,8 @@ final class SimulatedClient implements Caller {
     private final Network network;
     private final ProcessorTable processors;
     private final ConnectionListener listener;
-    private final Map<String, CompletableFuture<Connection>> connections = new TreeMap<>();
+    private final Map<String, CompletableFuture<SimulatedConnection>> connections = new TreeMap<>();
+    private Supplier<SimulatedThread> ioThreads;
     private boolean isClosed;
 
     SimulatedClient(
@@ -30,14 +34,33 @@ final class SimulatedClient implements Caller {
         this.process = process;
         this.network = network;
         this.processors = processors;
+        this.ioThreads = process::nextIoThread;
         this.listener = listener;
+    }
+
+    /** Keeps its connections away from the io threads of clients. */
+    SimulatedClient on(SimulatedThread thread) {
+        ioThreads = () -> thread;
+        return this;
     }
 
     @Override
     public CompletableFuture<RemotingCommand> call(
             String address, RemotingCommand request, Duration timeout) {
-        return process.within(
-                timeout, connection(address).thenCompose(it -> it.call(request, timeout)));
+        var connection = connection(address);
+        var answer =
+                process.within(timeout, connection.thenCompose(it -> it.call(request, timeout)));
+        if (network.probesSilentPeers()) {
+            answer.whenComplete(
+                    (any, failure) -> {
+                        if (failure != null
+                                && RemotingException.causeOf(failure) instanceof TimeoutException) {
+                            connection.thenAccept(
+                                    it -> it.probe(ClientConfig.DEFAULT.silenceTimeout()));
+                        }
+                    });
+        }
+        return answer;
     }
 
     @Override
@@ -45,7 +68,7 @@ final class SimulatedClient implements Caller {
         connection(address).thenAccept(it -> it.oneway(request));
     }
 
-    private CompletableFuture<Connection> connection(String address) {
+    private CompletableFuture<SimulatedConnection> connection(String address) {
         if (isClosed) {
             return CompletableFuture.failedFuture(new RemotingException.Closed(address));
         }
@@ -65,8 +88,8 @@ final class SimulatedClient implements Caller {
                                 .thenApply(this::opened));
     }
 
-    private Connection opened(Network.Socket socket) {
-        var connection = new SimulatedConnection(socket, processors, listener);
+    private SimulatedConnection opened(Network.Socket socket) {
+        var connection = new SimulatedConnection(socket, ioThreads.get(), processors, listener);
         listener.onOpen(connection);
         return connection;
     }

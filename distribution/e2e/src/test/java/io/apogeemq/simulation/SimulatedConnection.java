@@ -3,6 +3,7 @@ package io.apogeemq.simulation;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.FrameDecoder;
 import io.apogeemq.remoting.command.FrameEncoder;
 import io.apogeemq.remoting.command.HeaderLayouts;
@@ -44,14 +45,18 @@ final class SimulatedConnection implements Connection {
     private ProcessorTable processors;
     private ConnectionListener listener;
     private boolean isReading;
+    private long reads;
+    private boolean isProbing;
     private int lastOpaque;
 
     SimulatedConnection(
-            Network.Socket socket, ProcessorTable processors, ConnectionListener listener) {
+            Network.Socket socket,
+            SimulatedThread thread,
+            ProcessorTable processors,
+            ConnectionListener listener) {
         this.socket = socket;
         this.process = socket.process();
         use(processors, listener);
-        SimulatedThread thread = process.nextIoThread();
         this.ioThread = new SimulatedExecutor(process, () -> thread);
         socket.inbox().onChange(() -> process.after(0, thread, this::read));
     }
@@ -76,6 +81,7 @@ final class SimulatedConnection implements Connection {
             close();
             return;
         }
+        reads++;
         RemotingCommand command = decoder.decode(Unpooled.wrappedBuffer(frame)).detach();
         if (command.isResponse()) {
             calls.remove(command.opaque()).complete(command);
@@ -136,6 +142,23 @@ final class SimulatedConnection implements Connection {
         calls.put(lastOpaque, response);
         write(request);
         return process.within(timeout, response);
+    }
+
+    /** Sends a request that no server knows, and closes unless anything arrives in time. */
+    void probe(Duration timeout) {
+        if (!isProbing) {
+            isProbing = true;
+            long before = reads;
+            call(RemotingCommand.request(0, CommandHeader.EMPTY), timeout)
+                    .whenCompleteAsync(
+                            (answer, failure) -> {
+                                isProbing = false;
+                                if (reads == before) {
+                                    close();
+                                }
+                            },
+                            ioThread);
+        }
     }
 
     @Override

@@ -43,6 +43,8 @@ final class SimulatedProcess implements Machine, Clock {
     private final long nanoOrigin;
     private final Map<String, Long> stalledUntil = new HashMap<>(); // by thread
     private final List<SimulatedThread> ioThreads = new ArrayList<>();
+    private final SimulatedThread control;
+    private final SimulatedThread routing;
     private int ioAssignments;
     private SimulatedThread current; // null between its tasks
     private BooleanSupplier isStruck = () -> false;
@@ -55,6 +57,8 @@ final class SimulatedProcess implements Machine, Clock {
         this.time = time;
         this.network = network;
         this.host = host;
+        this.control = newThread("control");
+        this.routing = newThread("routing");
         this.clockRate = time.random().nextDouble(0.98, 1.02);
         this.nanoOrigin = time.random().nextLong(1L << 50);
     }
@@ -334,8 +338,22 @@ final class SimulatedProcess implements Machine, Clock {
     // ---- network
 
     @Override
-    public Caller client(ConnectionListener listener) {
+    public SimulatedClient client(ConnectionListener listener) {
         return new SimulatedClient(this, network, ProcessorTable.NONE, listener);
+    }
+
+    @Override
+    public Caller controlClient() {
+        return client(ConnectionListener.NONE).on(control);
+    }
+
+    @Override
+    public Caller routingClient(ConnectionListener listener) {
+        return client(listener).on(routing);
+    }
+
+    private SimulatedThread ioThreadOf(ServerConfig config) {
+        return config.ports().contains(NameServer.PORT) ? routing : nextIoThread();
     }
 
     @Override
@@ -360,7 +378,9 @@ final class SimulatedProcess implements Machine, Clock {
                         SimulatedProcess.this,
                         address,
                         socket -> {
-                            var accepted = new SimulatedConnection(socket, table, told);
+                            var accepted =
+                                    new SimulatedConnection(
+                                            socket, ioThreadOf(config), table, told);
                             connections.add(accepted);
                             told.onOpen(accepted);
                         });
