@@ -186,8 +186,11 @@ final class ElectedMember implements RoleKeeper.Broker {
 
     @Override
     public Duration writeStall() {
+        boolean takesOver = broker.phase() == Phase.CHANGING && keeper.master().isEmpty();
         boolean isFlushAwaited =
-                isSyncFlush || broker.term().filter(BrokerTerm::sendsAwaitDisk).isPresent();
+                isSyncFlush
+                        || takesOver
+                        || broker.term().filter(BrokerTerm::sendsAwaitDisk).isPresent();
         // A write that has failed stays unwritten, but does not hang.
         return store.isBroken() ? Duration.ZERO : writeStall.measure(store.get(), isFlushAwaited);
     }

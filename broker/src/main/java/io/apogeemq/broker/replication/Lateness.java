@@ -22,6 +22,8 @@ final class Lateness {
 
     private static final int SPELLS = 3;
     private static final int LONG_SPELLS = 2;
+    private static final int RARE_SPELLS = 4;
+    private static final int RARE_CHECKS = 3;
     private static final int LONG_CHECKS = 5;
     static final int UNBROKEN_CHECKS = 20;
 
@@ -60,6 +62,11 @@ final class Lateness {
         List<Check> recent = since(now - WINDOW_NANOS).toList();
         return now - recent.get(0).nanos() >= SETTLING_NANOS
                 && (spells(recent, 1) >= SPELLS || spells(recent, LONG_CHECKS) >= LONG_SPELLS);
+    }
+
+    /** Whether it is late for 300 ms, for the fourth time in the minute. */
+    boolean recurs() {
+        return spell >= RARE_CHECKS && spells(List.copyOf(late), RARE_CHECKS) >= RARE_SPELLS;
     }
 
     /** The number of spells that have reached a length. The first may have begun before these checks. */

@@ -3,6 +3,7 @@ package io.apogeemq.broker.replication;
 import io.apogeemq.common.concurrent.Clock;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,6 +22,8 @@ final class SlowSlaves {
 
     private static final long PROBATION_NANOS = Duration.ofSeconds(10).toNanos();
     private static final int MAX_DOUBLINGS = 4;
+    private static final int RARE_DOUBLINGS = 2; // outlasts the gap between rare spells
+
     private static final long FORGIVEN_NANOS = Duration.ofMinutes(15).toNanos();
     private static final int CONFIRMING_CHECKS = 5;
 
@@ -37,9 +40,9 @@ final class SlowSlaves {
     }
 
     /** @param isConfirmed whether it has gone on being late since it became slow */
-    private record Probation(long sinceNanos, long lateNanos, int relapses, boolean isConfirmed) {
+    private record Probation(long sinceNanos, long lateNanos, int doublings, boolean isConfirmed) {
         boolean lasts(long now) {
-            return now - lateNanos < PROBATION_NANOS << Math.min(relapses, MAX_DOUBLINGS);
+            return now - lateNanos < PROBATION_NANOS << Math.min(doublings, MAX_DOUBLINGS);
         }
     }
 
@@ -68,13 +71,14 @@ final class SlowSlaves {
                         new Probation(
                                 since,
                                 now,
-                                probation.relapses(),
+                                probation.doublings(),
                                 isConfirmed || probation.isConfirmed());
             } else {
                 boolean isRelapse =
                         probation != null && now - probation.lateNanos() < FORGIVEN_NANOS;
-                probation =
-                        new Probation(now, now, isRelapse ? probation.relapses() + 1 : 0, false);
+                int least = lateness.isChronic(now) ? 0 : RARE_DOUBLINGS;
+                int doublings = Math.max(least, isRelapse ? probation.doublings() + 1 : 0);
+                probation = new Probation(now, now, doublings, false);
             }
         }
     }
@@ -114,22 +118,26 @@ final class SlowSlaves {
             slave.lateness.note(now, slave.isWatched(now) && slave.progress.end() < checkedEnd);
         }
         for (Slave slave : slaves.values()) {
-            if (slave.lateness.isChronic(now) && betterThan(slave, now) >= needed) {
-                slave.blame(now);
+            if (slave.lateness.isChronic(now) || slave.lateness.recurs()) {
+                compare(slave, needed, now);
             }
         }
         checkedEnd = logEnd;
         checkedNanos = now;
     }
 
-    private long betterThan(Slave suspect, long now) {
-        return slaves.values().stream()
-                .filter(
-                        it ->
-                                it.progress.isInSync()
-                                        && !it.lateness.isLate()
-                                        && suspect.lateness.exceeds(it.lateness, now))
-                .count();
+    private void compare(Slave suspect, int needed, long now) {
+        List<Slave> better =
+                slaves.values().stream()
+                        .filter(it -> it.isWatched(now) && !it.lateness.isLate())
+                        .filter(it -> suspect.lateness.exceeds(it.lateness, now))
+                        .toList();
+        if (better.size() < needed) {
+            return;
+        }
+        suspect.blame(now);
+        // One that has recovered need not wait while another holds the set up.
+        better.stream().filter(it -> it.isSlow(now)).forEach(it -> it.probation = null);
     }
 
     boolean isSlow(long id) {

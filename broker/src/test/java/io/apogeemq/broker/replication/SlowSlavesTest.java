@@ -82,7 +82,30 @@ class SlowSlavesTest {
 
     @Test
     void pausesThatAreFarApartChangeNothing() {
-        assertFalse(play(1500, "x".repeat(15) + ".x.x" + ".".repeat(131), ON_TIME));
+        assertFalse(play(1500, "x".repeat(15) + ".x.x" + ".".repeat(231), ON_TIME));
+    }
+
+    @Test
+    void aRareStutterKeepsItOutFromTheFourthSpellOn() {
+        String pattern = ".".repeat(106) + "x".repeat(14);
+        assertFalse(play(360, pattern, ON_TIME));
+
+        play(240 + 100, pattern, ON_TIME);
+        assertEquals(Set.of(1L), slow.confirmed());
+    }
+
+    @Test
+    void aSlaveThatHasRecoveredTakesThePlaceOfTheNextSlowOne() {
+        play(25, "x", ON_TIME);
+        play(110, ON_TIME, ON_TIME);
+        play(25, "x", ON_TIME);
+        play(110, ON_TIME, ON_TIME);
+        assertTrue(slow.isSlow(1));
+
+        play(25, ON_TIME, "x");
+
+        assertFalse(slow.isSlow(1));
+        assertTrue(slow.isSlow(2));
     }
 
     @Test

@@ -103,9 +103,11 @@ final class Candidates {
         return sick.ids();
     }
 
-    /** Whether this member is on a sick node, and another could lead. Even one that is short of space serves better. */
+    /** Whether this member is on a sick node, and another could lead. A full disk is better than a hung one, but worse than a slow one. */
     boolean isTooSick(long id) {
-        return sick.ids().contains(id) && live.stream().anyMatch(this::isSound);
+        boolean takesAny = sick.hung().contains(id) || isShort(id);
+        return sick.ids().contains(id)
+                && live.stream().anyMatch(it -> isSound(it) && (takesAny || !isShort(it.id())));
     }
 
     private boolean mustMasterGo() {

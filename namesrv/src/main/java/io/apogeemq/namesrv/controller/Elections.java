@@ -218,11 +218,12 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
 
     /** Every heartbeat and election passes through the leader, so it should not be on the sick node. */
     private void handOverIfSick() {
-        if (nextHandOver.hasPassed()
-                && raft.leaderId()
-                        .map(raft.members()::get)
-                        .filter(sickNodes::isOnlyOne)
-                        .isPresent()) {
+        if (sickNodes.reports().isEmpty() || !nextHandOver.hasPassed()) {
+            return;
+        }
+        Map<String, String> members = raft.members();
+        String own = raft.leaderId().map(members::get).orElse("");
+        if (sickNodes.among(members.values()).equals(List.of(own))) {
             raft.handOver();
             nextHandOver = Deadline.after(HAND_OVER_RETRY, clock);
         }

@@ -7,7 +7,6 @@ import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader
 import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.protocol.controller.SickNode.Symptom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,8 +26,9 @@ final class NodeSymptoms {
     private final String name;
     private final Set<NodeSymptoms> peers = new HashSet<>(); // in its replica sets
     private final Set<NodeSymptoms> masters = new HashSet<>(); // of its slaves
-    private final List<NodeSymptoms> droppedBy = new ArrayList<>(); // once for each replica set
+    private final Set<NodeSymptoms> droppedBy = new HashSet<>();
     private boolean isNode;
+    private boolean leads;
     private boolean isHeard;
     private long stallMillis;
 
@@ -43,12 +43,20 @@ final class NodeSymptoms {
             Map<Long, NodeSymptoms> members = new HashMap<>();
             for (long id : group.members().keySet()) {
                 nameOf(group, id, heartbeats)
+                        .filter(any -> !isSuperseded(group, id, heartbeats))
                         .ifPresent(
                                 it -> members.put(id, all.computeIfAbsent(it, NodeSymptoms::new)));
             }
             members.forEach((id, node) -> node.note(group, id, members, heartbeats));
         }
         return all.values();
+    }
+
+    /** A node with a new disk has new ids. Its former ones are late for good. */
+    private static boolean isSuperseded(BrokerGroup group, long id, Heartbeats heartbeats) {
+        String address = group.members().get(id).knownAddress();
+        return group.members().keySet().stream()
+                .anyMatch(it -> it != id && heartbeats.isAliveAt(group.name(), it, address));
     }
 
     /** The name of a member's node; empty if the member was never heard. */
@@ -77,6 +85,7 @@ final class NodeSymptoms {
         }
         if (heartbeats.isAlive(group.name(), id)) {
             isHeard = true;
+            leads |= id == group.master();
             stallMillis = Math.max(stallMillis, own.stallMillis());
         }
         NodeSymptoms master = members.get(group.master());
@@ -103,24 +112,26 @@ final class NodeSymptoms {
         return stallMillis >= time.toMillis();
     }
 
-    /** Whether two masters have dropped it. If both are on one node, nothing must point to the link between the two nodes. */
-    boolean isSlow() {
-        if (droppedBy.size() < 2) {
-            return false;
-        }
-        boolean isMutual = droppedBy.get(0).droppedBy.contains(this);
-        return Set.copyOf(droppedBy).size() > 1 || (masters.size() == 1 && !isMutual);
+    /** The number of nodes whose masters have dropped its slaves. */
+    int witnesses() {
+        return droppedBy.size();
+    }
+
+    /** Whether it leads, and the only node that can judge it has dropped it. On a bad link, each end would drop the other. */
+    boolean isDroppedOneSidedly() {
+        return leads
+                && masters.size() == 1
+                && droppedBy.stream().anyMatch(it -> !it.droppedBy.contains(this));
     }
 
     /** What tools learn; empty if the node is well. */
-    Optional<SickNode> report(boolean hangs) {
+    Optional<SickNode> report(boolean hangs, boolean isSick) {
         if (!isNode || (!hangs && droppedBy.isEmpty())) {
             return Optional.empty();
         }
         Symptom late = isHeard ? Symptom.SLOW : Symptom.SILENT;
-        List<String> seenBy =
-                droppedBy.stream().map(NodeSymptoms::name).distinct().sorted().toList();
+        List<String> seenBy = droppedBy.stream().map(NodeSymptoms::name).sorted().toList();
         return Optional.of(
-                new SickNode(name, hangs ? Symptom.HUNG : late, seenBy, hangs || isSlow()));
+                new SickNode(name, hangs ? Symptom.HUNG : late, seenBy, hangs || isSick));
     }
 }

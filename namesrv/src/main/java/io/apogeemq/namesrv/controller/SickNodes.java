@@ -6,17 +6,20 @@ import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.remoting.protocol.controller.SickNode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which nodes must give up their lead: one that two masters have dropped as slow, and one whose writes hang while
+ * Decides which nodes must give up their lead: one that the others have dropped as slow, and one whose writes hang while
  * those of its peers don't. Only the leader decides, and the next one finds the same from its own heartbeats.
  *
  * <p>Threads: {@code controller} updates; any reads.
@@ -33,19 +36,26 @@ final class SickNodes {
     /** A slow master has so long to finish its sends and yield. A hung one can't. */
     private static final Duration YIELD_TIME = Duration.ofSeconds(3);
 
+    /** The other end of a bad link has dropped its slave by then too. */
+    private static final Duration LINK_TIME = Duration.ofSeconds(3);
+
     /**
      * The members of one replica set that are on sick nodes.
      *
+     * @param hung those of them whose writes hang
      * @param isMasterOverdue whether the master is among them, and is replaced without its consent
      */
-    record Members(Set<Long> ids, boolean isMasterOverdue) {
-        static final Members NONE = new Members(Set.of(), false);
+    record Members(Set<Long> ids, Set<Long> hung, boolean isMasterOverdue) {
+        static final Members NONE = new Members(Set.of(), Set.of(), false);
     }
+
+    private record Verdict(boolean hangs, Deadline toYield) {}
 
     private final Heartbeats heartbeats;
     private final Clock clock;
     private final Map<String, Deadline> stalled = new HashMap<>(); // confined to controller
-    private volatile Map<String, Deadline> sick = Map.of(); // the time to yield, by node
+    private final Map<String, Deadline> oneSided = new HashMap<>(); // the same
+    private volatile Map<String, Verdict> sick = Map.of(); // by node
     private volatile List<SickNode> reports = List.of();
 
     SickNodes(Heartbeats heartbeats, Clock clock) {
@@ -59,20 +69,14 @@ final class SickNodes {
         nodes.stream()
                 .filter(it -> it.hasStalledFor(PEER_STALL))
                 .forEach(it -> stalled.put(it.name(), Deadline.after(PEER_MEMORY, clock)));
-        Map<String, Deadline> found = new TreeMap<>();
+        Map<String, Verdict> found = new TreeMap<>();
+        List<SickNode> told = new ArrayList<>();
         for (NodeSymptoms node : nodes) {
-            if (node.hasStalledFor(HUNG_AFTER) && node.peers().noneMatch(stalled::containsKey)) {
-                found.put(node.name(), Deadline.after(Duration.ZERO, clock));
-            } else if (node.isSlow()) {
-                found.put(
-                        node.name(),
-                        sick.getOrDefault(node.name(), Deadline.after(YIELD_TIME, clock)));
-            }
+            judge(node).ifPresent(it -> found.put(node.name(), it));
+            node.report(node.hasStalledFor(HUNG_AFTER), found.containsKey(node.name()))
+                    .ifPresent(told::add);
         }
-        reports =
-                nodes.stream()
-                        .flatMap(it -> it.report(it.hasStalledFor(HUNG_AFTER)).stream())
-                        .toList();
+        reports = told;
         if (!sick.keySet().containsAll(found.keySet())) {
             log.warn(
                     "sick nodes lead only where no other can nodes={} symptoms={}",
@@ -82,30 +86,50 @@ final class SickNodes {
         sick = found;
     }
 
+    private Optional<Verdict> judge(NodeSymptoms node) {
+        Deadline forLink =
+                oneSided.computeIfAbsent(node.name(), any -> Deadline.after(LINK_TIME, clock));
+        if (!node.isDroppedOneSidedly()) {
+            oneSided.remove(node.name());
+        }
+        if (node.hasStalledFor(HUNG_AFTER) && node.peers().noneMatch(stalled::containsKey)) {
+            return Optional.of(new Verdict(true, Deadline.after(Duration.ZERO, clock)));
+        }
+        if (node.witnesses() > 0 && sick.containsKey(node.name())) {
+            return Optional.of(sick.get(node.name())); // the hand-over changes who can judge it
+        }
+        return node.witnesses() > 1 || (node.isDroppedOneSidedly() && forLink.hasPassed())
+                ? Optional.of(new Verdict(false, Deadline.after(YIELD_TIME, clock)))
+                : Optional.empty();
+    }
+
     /** This controller does not lead. */
     void forget() {
+        oneSided.clear();
         sick = Map.of();
         reports = List.of();
     }
 
     Members membersOf(BrokerGroup group) {
-        Map<String, Deadline> now = sick;
+        Map<String, Verdict> now = sick;
         if (now.isEmpty()) {
             return Members.NONE;
         }
-        Map<Long, Deadline> byId = new HashMap<>();
+        Map<Long, Verdict> byId = new HashMap<>();
         for (long id : group.members().keySet()) {
             NodeSymptoms.nameOf(group, id, heartbeats)
                     .map(now::get)
                     .ifPresent(it -> byId.put(id, it));
         }
-        Deadline ofMaster = byId.get(group.master());
-        return new Members(byId.keySet(), ofMaster != null && ofMaster.hasPassed());
+        Set<Long> hung = new HashSet<>(byId.keySet());
+        hung.removeIf(id -> !byId.get(id).hangs());
+        Verdict ofMaster = byId.get(group.master());
+        return new Members(byId.keySet(), hung, ofMaster != null && ofMaster.toYield().hasPassed());
     }
 
-    /** Whether the node of this address is sick, and no other. */
-    boolean isOnlyOne(String address) {
-        return sick.keySet().equals(Set.of(NodeSymptoms.hostOf(address)));
+    /** Those of these addresses that are on sick nodes. */
+    List<String> among(Collection<String> addresses) {
+        return addresses.stream().filter(it -> sick.containsKey(NodeSymptoms.hostOf(it))).toList();
     }
 
     /** Also has the nodes that are only suspected. */

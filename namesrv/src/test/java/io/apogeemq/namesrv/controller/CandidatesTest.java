@@ -76,16 +76,27 @@ class CandidatesTest {
     }
 
     @Test
-    void aSickMasterHasTimeToYieldAndThenGivesWayEvenToAFullDisk() {
+    void onlyAHungMasterGivesWayToAFullDisk() {
         report(1, 9, Condition.READY, Room.AMPLE);
         report(2, 9, Condition.READY, Room.STUCK);
-        sick = new SickNodes.Members(Set.of(1L), false);
+        sick = new SickNodes.Members(Set.of(1L), Set.of(), true);
         assertEquals(1, elect());
 
-        sick = new SickNodes.Members(Set.of(1L), true);
+        sick = new SickNodes.Members(Set.of(1L), Set.of(1L), true);
+        assertEquals(2, elect());
+    }
+
+    @Test
+    void aSlowMasterHasTimeToYield() {
+        report(1, 9, Condition.READY, Room.AMPLE);
+        report(2, 9, Condition.READY, Room.TIGHT);
+        sick = new SickNodes.Members(Set.of(1L), Set.of(), false);
+        assertEquals(1, elect());
+
+        sick = new SickNodes.Members(Set.of(1L), Set.of(), true);
         assertEquals(2, elect());
 
-        sick = new SickNodes.Members(Set.of(1L), false);
+        sick = new SickNodes.Members(Set.of(1L), Set.of(), false);
         assertEquals(2, elect());
         assertTrue(candidates().absent().contains(1L));
     }
@@ -93,7 +104,7 @@ class CandidatesTest {
     @Test
     void aSickMemberLeadsOnlyIfNoOtherCan() {
         heartbeats.checkEnd("a", 1, () -> true);
-        sick = new SickNodes.Members(Set.of(2L), false);
+        sick = new SickNodes.Members(Set.of(2L), Set.of(), false);
         report(2, 9, Condition.READY, Room.AMPLE);
         report(3, 8, Condition.READY, Room.TIGHT);
         assertEquals(3, elect());
@@ -101,7 +112,7 @@ class CandidatesTest {
         report(3, 8, Condition.LEAVING, Room.TIGHT);
         assertEquals(2, elect());
 
-        sick = new SickNodes.Members(Set.of(2L), true);
+        sick = new SickNodes.Members(Set.of(2L), Set.of(), true);
         assertEquals(2, elect());
     }
 

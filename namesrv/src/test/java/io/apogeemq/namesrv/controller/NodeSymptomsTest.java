@@ -1,7 +1,6 @@
 package io.apogeemq.namesrv.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.namesrv.FakeConnection;
@@ -28,8 +27,9 @@ class NodeSymptomsTest {
     private static final List<String> SETS = List.of("a", "b", "c");
     private static final String GROUP =
 """
-{"cluster":"c","epoch":1,"inSync":[1,2,3],"inSyncEpoch":2,"master":%d,"name":"%s","nextId":4,"members":{
-1:{"address":"mq1:1","checkCode":"x"},2:{"address":"mq2:1","checkCode":"y"},3:{"address":"mq3:1","checkCode":"z"}}}
+{"cluster":"c","epoch":1,"inSync":[1,2,3],"inSyncEpoch":2,"master":%d,"name":"%s","nextId":5,"members":{
+1:{"address":"mq1:1","checkCode":"x"},2:{"address":"mq2:1","checkCode":"y"},3:{"address":"mq3:1","checkCode":"z"},
+            4:{"address":"","checkCode":"new disk of mq1"}}}
 """;
 
     private final ManualClock clock = new ManualClock();
@@ -46,26 +46,42 @@ class NodeSymptomsTest {
                 List.of(new SickNode("mq1", Symptom.SLOW, List.of("mq2"), false)), sick.reports());
 
         beat("c", 3, 0, 1L);
-        assertEquals(new Members(Set.of(1L), false), inA());
-        assertTrue(sick.isOnlyOne("mq1:9878"));
+        assertEquals(new Members(Set.of(1L), Set.of(), false), inA());
+        assertEquals(List.of("mq1:9878"), sick.among(List.of("mq1:9878", "mq2:9878")));
 
         clock.advance(Duration.ofSeconds(4));
-        assertEquals(new Members(Set.of(1L), true), inA());
+        assertEquals(new Members(Set.of(1L), Set.of(), true), inA());
     }
 
     @Test
-    void twoMastersOnOneNodeCountUnlessTheLinkMayBeTheCause() {
-        lead(1, 2, 2);
+    void oneWitnessIsEnoughIfThereIsNoOtherAndTheLinkIsNotTheCause() {
+        lead(1, 2, 3);
+        beat("c", 3, 0, 1L);
+        assertEquals(Members.NONE, laterInA());
+
+        lead(1, 1, 3);
+        beat("c", 3, 0, 1L);
+        assertEquals(Members.NONE, inA());
+        beat("a", 1, 0, 3L);
+        assertEquals(Members.NONE, laterInA());
+
+        beat("a", 1, 0);
+        assertEquals(Set.of(1L), laterInA().ids());
+
+        lead(2, 2, 3);
+        beat("c", 3, 0, 1L);
+        assertEquals(Set.of(1L), laterInA().ids(), "it stays sick after its hand-over");
+    }
+
+    @Test
+    void aNodeWithANewDiskIsNotBlamedForItsFormerIds() {
+        lead(2, 2, 3);
         beat("b", 2, 0, 1L);
-        beat("c", 2, 0, 1L);
+        beat("c", 3, 0, 1L);
         assertEquals(Set.of(1L), inA().ids());
 
-        beat("a", 1, 0, 2L);
-        assertEquals(Members.NONE, inA());
+        SETS.forEach(set -> beat(set, 4, 0));
 
-        lead(3, 2, 2);
-        beat("b", 2, 0, 1L);
-        beat("c", 2, 0, 1L);
         assertEquals(Members.NONE, inA());
     }
 
@@ -76,7 +92,7 @@ class NodeSymptomsTest {
         assertEquals(Members.NONE, inA());
 
         beat("b", 1, 3000);
-        assertEquals(new Members(Set.of(1L), true), inA());
+        assertEquals(new Members(Set.of(1L), Set.of(1L), true), inA());
         assertEquals(List.of(new SickNode("mq1", Symptom.HUNG, List.of(), true)), sick.reports());
     }
 
@@ -107,7 +123,7 @@ class NodeSymptomsTest {
     private void beat(String set, long id, long stallMillis, Long... slow) {
         var broker =
                 new BrokerHeartbeatRequestHeader(
-                        "c", "mq" + id + ":1", set, id, 1, 9, 9, 60_000, 0);
+                        "c", "mq" + (id == 4 ? 1 : id) + ":1", set, id, 1, 9, 9, 60_000, 0);
         heartbeats.onHeartbeat(
                 new ControllerHeartbeatRequestHeader(
                         broker,
@@ -122,6 +138,12 @@ class NodeSymptomsTest {
                         Set.of(slow),
                         stallMillis),
                 new FakeConnection());
+    }
+
+    private Members laterInA() {
+        inA();
+        clock.advance(Duration.ofSeconds(4));
+        return inA();
     }
 
     private Members inA() {

@@ -202,9 +202,9 @@ public final class EventLoops implements AutoCloseable {
         return routing;
     }
 
-    /** The longest time for which callers have seen one of these threads in the same read or task. */
+    /** The longest time for which callers have seen one of the clients' io threads in the same read or task. */
     public long stallNanos() {
-        return group.longestStallNanos();
+        return owner.group.longestStallNanos();
     }
 
     /** Whether no thread would serve a new connection, or even count it and notice its end. */
