@@ -30,6 +30,9 @@ final class Lateness {
     /** Two slaves that are equally late seldom differ by this factor. */
     private static final int MARGIN = 4;
 
+    /** Small counts do so by chance, as three against none, so it takes so many checks on top. */
+    private static final int CHANCE_CHECKS = 8;
+
     /** @param inSpell its number in its spell, from 1 */
     private record Check(long nanos, int inSpell) {}
 
@@ -78,7 +81,7 @@ final class Lateness {
     /** Whether it was late far more often than another: in the last minute, or beyond doubt in the last 10 s. */
     boolean exceeds(Lateness other, long now) {
         long from = now - WINDOW_NANOS;
-        return late.size() >= MARGIN * other.late.size()
+        return late.size() >= CHANCE_CHECKS + MARGIN * other.late.size()
                 || countSince(from) >= UNBROKEN_CHECKS + MARGIN * other.countSince(from);
     }
 

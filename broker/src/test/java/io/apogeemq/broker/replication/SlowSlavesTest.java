@@ -68,7 +68,7 @@ class SlowSlavesTest {
 
     @Test
     void theThirdShortSpellMakesItSlow() {
-        assertFalse(play(89, ".".repeat(29) + "x", ON_TIME));
+        assertFalse(play(88, ".".repeat(27) + "xxx", ON_TIME));
         assertTrue(play(1, "x", ON_TIME));
     }
 
@@ -113,6 +113,11 @@ class SlowSlavesTest {
         assertFalse(play(300, "x", "x"));
         assertFalse(play(900, "xx....", "...xx."));
         assertFalse(play(900, STUTTER, ".".repeat(15) + "x".repeat(15)));
+    }
+
+    @Test
+    void aFewMoreHiccupsThanTheOtherHasAreChance() {
+        assertFalse(play(60, ".........x", ".x" + ".".repeat(58)));
     }
 
     @Test
