@@ -37,6 +37,7 @@ class SickNodesTest {
     }
 
     @Test
+    @GateOnly
     void aNodeIsCutOffFromItsPeers() {
         play(it -> it.endure(new NodeSickness(Fault.CUT_OFF, 0, BOTH, false), 5));
     }
@@ -73,6 +74,7 @@ class SickNodesTest {
     }
 
     @Test
+    @GateOnly
     void onePauseOfASecondChangesNothing() {
         play(
                 it -> {
