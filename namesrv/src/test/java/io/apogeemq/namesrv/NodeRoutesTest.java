@@ -15,6 +15,7 @@ import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.namesrv.GetTopicsByClusterRequestHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
 import io.apogeemq.remoting.protocol.route.ExternalLookup;
+import io.apogeemq.remoting.protocol.route.NodeLookup;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
 import io.apogeemq.remoting.server.ConnectionListener;
@@ -148,6 +149,8 @@ class NodeRoutesTest {
             assertEquals(
                     Health.notReady("this node is cut off: no other node answers"), own.health());
             own.requireRoute("Both");
+            assertTrue(own.route("Both").fields().containsKey(NodeLookup.CUT_OFF));
+            assertTrue(own.route("Unknown").fields().containsKey(NodeLookup.CUT_OFF));
         }
     }
 

@@ -31,12 +31,17 @@ import org.slf4j.LoggerFactory;
 public final class NameServers {
     private static final Logger log = LoggerFactory.getLogger(NameServers.class);
     private static final long SHORTEST_ATTEMPT_MILLIS = 1000;
+    private static final long LAST_RESORT_NANOS = Duration.ofSeconds(10).toNanos();
+
+    /** A cut-off NameServer that had the best answer. For a while, nobody waits for the others again. */
+    private record LastResort(String address, long sinceNanos) {}
 
     private final Supplier<NameServerList> lists;
     private final Caller client;
     private final Duration timeout;
     private final Clock clock;
     private final AtomicInteger current;
+    private volatile LastResort lastResort = new LastResort("", 0);
 
     NameServers(Supplier<NameServerList> lists, Caller client, Duration timeout, Clock clock) {
         this.lists = lists;
@@ -88,6 +93,8 @@ public final class NameServers {
         private final List<FailedAttempt> failures = new ArrayList<>();
         private RemotingCommand refusal; // null: no refusal yet
         private int asked;
+        private int cutOffIndex = -1; // whose answer stands in for the refusal
+        private boolean hasMetSilence;
 
         Inquiry(Supplier<RemotingCommand> request) {
             this.request = request;
@@ -107,6 +114,7 @@ public final class NameServers {
                     .whenComplete(
                             (response, failure) -> {
                                 if (failure != null) {
+                                    hasMetSilence = true;
                                     leave(index, failure.getMessage(), began);
                                 } else {
                                     judge(index, response, began);
@@ -116,9 +124,7 @@ public final class NameServers {
 
         private void judge(int index, RemotingCommand response, long began) {
             if (response.fields().booleanOr(NodeLookup.CUT_OFF, false)) {
-                dropRefusal();
-                refusal = response; // it counts only if no other answers
-                leave(index, "its node is cut off from the others", began);
+                judgeCutOff(index, response, began);
             } else if (response.code() == ResponseCode.SUCCESS) {
                 dropRefusal();
                 prefer(index);
@@ -132,6 +138,25 @@ public final class NameServers {
                 refusal = response;
                 askNext();
             }
+        }
+
+        /** Such an answer counts only if no other comes. */
+        private void judgeCutOff(int index, RemotingCommand response, long began) {
+            LastResort last = lastResort;
+            if (refusal == null
+                    && last.address().equals(list.addresses().get(index))
+                    && began - last.sinceNanos() < LAST_RESORT_NANOS) {
+                answer.complete(response);
+                return;
+            }
+            if (refusal == null || (cutOffIndex >= 0 && response.code() == ResponseCode.SUCCESS)) {
+                dropRefusal();
+                refusal = response;
+                cutOffIndex = index;
+            } else {
+                response.release();
+            }
+            leave(index, "its node is cut off from the others", began);
         }
 
         private void leave(int index, String outcome, long began) {
@@ -157,6 +182,10 @@ public final class NameServers {
         }
 
         private void finish() {
+            if (cutOffIndex >= 0 && hasMetSilence) {
+                lastResort = new LastResort(list.addresses().get(cutOffIndex), clock.nanoTime());
+                current.set(cutOffIndex);
+            }
             if (refusal != null) {
                 answer.complete(refusal);
             } else {
@@ -168,6 +197,7 @@ public final class NameServers {
             if (refusal != null) {
                 refusal.release();
                 refusal = null;
+                cutOffIndex = -1;
             }
         }
     }

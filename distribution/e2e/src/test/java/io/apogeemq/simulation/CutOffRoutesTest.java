@@ -81,16 +81,48 @@ class CutOffRoutesTest {
     }
 
     @Test
-    void oneVanishedNodeOrALonelyStartSendsNobodyAway() {
+    void theLastNodeServesIfTheOthersVanishedOneByOne() {
         play(
                 it -> {
                     it.cluster.hosts.get(1).cutPower();
                     requireUndisturbed(it);
                     it.cluster.hosts.get(2).cutPower();
+                    requireUndisturbed(it);
+                });
+    }
+
+    @Test
+    void aNodeThatStartsCutOffAnswersButSaysSo() {
+        play(
+                it -> {
+                    cut(it, 1, 2, true, 30);
+                    cut(it, 1, 3, true, 30);
                     it.cluster.hosts.get(0).kill();
                     it.cluster.hosts.get(0).start();
-                    it.pass(5);
-                    requireUndisturbed(it);
+                    it.pass(15);
+
+                    assertTrue(isMarked(it));
+                    it.pass(15);
+                });
+    }
+
+    @Test
+    void twoOfFiveAreCutOffTogetherAndNotTakenForDead() {
+        play(
+                new NodeScenario.Shape(5, 5, false),
+                it -> {
+                    for (int other : List.of(2, 3, 4)) {
+                        cut(it, 1, other, true, 60);
+                        cut(it, 5, other, true, 60);
+                    }
+                    it.pass(25);
+
+                    assertTrue(reason(it, 1).contains("cut off"));
+                    assertTrue(reason(it, 5).contains("cut off"));
+                    assertEquals("", reason(it, 2) + reason(it, 3) + reason(it, 4));
+                    String answer = it.cluster.run("foundCluster --force").output();
+                    assertTrue(answer.contains("is alive at"), answer);
+                    it.pass(35);
                 });
     }
 
@@ -125,8 +157,12 @@ class CutOffRoutesTest {
     }
 
     private static void play(Consumer<NodeScenario> script) {
+        play(THREE, script);
+    }
+
+    private static void play(NodeScenario.Shape shape, Consumer<NodeScenario> script) {
         NodeScenario.play(
-                THREE,
+                shape,
                 it -> {
                     it.cluster.controllers.startHeartbeats();
                     it.pass(5);

@@ -73,6 +73,33 @@ class SickNodeFindingsTest {
                 });
     }
 
+    @GateOnly
+    @Test
+    void aSickNodeHidesNeitherItsEndedControllerNorAMissingLeader() {
+        NodeScenario.play(
+                THREE,
+                it -> {
+                    it.cluster.controllers.startHeartbeats();
+                    cut(it, 1, it.cluster.plan.nodes(), 100);
+                    it.cluster.hosts.get(0).runController(false);
+                    it.pass(20);
+                    assertEquals(List.of(""), controllerVariants(it));
+
+                    it.cluster.hosts.get(0).runController(true);
+                    cut(it, 2, it.cluster.plan.nodes(), 80);
+                    it.pass(70);
+                    assertEquals(List.of("leader"), controllerVariants(it));
+                    it.pass(60);
+                });
+    }
+
+    private static List<String> controllerVariants(NodeScenario scenario) {
+        return scenario.cluster.findings().stream()
+                .filter(it -> it.kind() == Kind.CONTROLLER_UNREACHABLE)
+                .map(Finding::variant)
+                .toList();
+    }
+
     @Test
     void aNodeThatAnswersLateIsSlowAndNotDown() {
         NodeScenario.play(

@@ -1,6 +1,8 @@
 package io.apogeemq.namesrv.route;
 
+import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.route.NodeLookup;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.Reply;
@@ -52,13 +54,21 @@ final class ClientDismissal implements ConnectionListener {
     }
 
     void sendRoute(Reply reply, byte[] route) {
-        if (when == When.NEVER || !isClient(reply.connection())) {
-            reply.succeed(null, route);
+        reply.succeed(when == When.NEVER ? null : CUT_OFF, route);
+        closeSoon(reply.connection());
+    }
+
+    void refuseRoute(Reply reply, RequestRefused refusal) {
+        if (when == When.NEVER) {
+            reply.fail(refusal);
             return;
         }
-        Connection client = reply.connection();
-        reply.succeed(CUT_OFF, route);
-        if (open.remove(client)) {
+        reply.send(RemotingCommand.response(refusal.responseCode(), refusal.getMessage(), CUT_OFF));
+        closeSoon(reply.connection());
+    }
+
+    private void closeSoon(Connection client) {
+        if (when != When.NEVER && isClient(client) && open.remove(client)) {
             client.ioThread().schedule(client::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

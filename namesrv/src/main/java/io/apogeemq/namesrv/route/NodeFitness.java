@@ -21,6 +21,8 @@ final class NodeFitness {
     /** What is wrong with a node, worst first. */
     enum Trouble {
         CUT_OFF,
+        /** Cut off since its start. It may be the first node of a cluster that starts, which tools must reach. */
+        ALONE,
         STALLED,
         SICK,
         BROKEN_LINK,
@@ -37,6 +39,9 @@ final class NodeFitness {
     void turn(Trouble now, boolean hasFitPeer) {
         trouble = now;
         cutOffTurns = now == Trouble.CUT_OFF ? cutOffTurns + 1 : 0;
+        if (now == Trouble.ALONE) {
+            cutOffTurns = CLOSED_TURNS + 1;
+        }
         worseTurns = now != Trouble.NONE && hasFitPeer ? worseTurns + 1 : 0;
         fitTurns = isUnfit() ? 0 : Math.min(TURNS_TO_FORGET, fitTurns + 1);
         if (fitTurns == TURNS_TO_FORGET) {
@@ -56,7 +61,9 @@ final class NodeFitness {
     }
 
     boolean closesGateway() {
-        return isUnfit() && (!canServePoorly() || awayTurns <= AWAY_TURNS);
+        return isUnfit()
+                && cutOffTurns <= CLOSED_TURNS
+                && (!canServePoorly() || awayTurns <= AWAY_TURNS);
     }
 
     ClientDismissal.When closesLookups() {

@@ -28,6 +28,7 @@ final class PeerProbe<T> {
     private Throwable failure; // null: the last question was answered
     private int missedTurns;
     private boolean hasEnded;
+    private boolean isLostToAll;
 
     void ask(
             Caller caller,
@@ -58,6 +59,7 @@ final class PeerProbe<T> {
             if (failure == null) {
                 missedTurns = 0;
                 hasEnded = false;
+                isLostToAll = false;
             }
         }
     }
@@ -82,8 +84,12 @@ final class PeerProbe<T> {
         }
     }
 
-    /** Whether its process was seen to end. */
-    boolean hasEnded() {
-        return hasEnded;
+    void noteHeardByOthers(boolean isHeard) {
+        isLostToAll = isSilent() && !isHeard;
+    }
+
+    /** Whether its process was seen to end, or the other nodes had lost it too. */
+    boolean isGone() {
+        return hasEnded || isLostToAll;
     }
 }

@@ -56,6 +56,12 @@ record PeerView(ClusterInfo cluster, HeaderFields fields) {
                 .map(PeerView::nodeOf);
     }
 
+    boolean hasBrokerOn(String node) {
+        return cluster.brokerAddrTable().values().stream()
+                .flatMap(it -> it.brokerAddrs().values().stream())
+                .anyMatch(it -> nodeOf(it).equals(node));
+    }
+
     static String nodeOf(String address) {
         return address.substring(0, Math.max(0, address.lastIndexOf(':')));
     }

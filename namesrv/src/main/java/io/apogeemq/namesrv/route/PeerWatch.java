@@ -105,6 +105,7 @@ public final class PeerWatch implements AutoCloseable {
         peers.forEach((address, it) -> it.answer().ifPresent(view -> views.put(address, view)));
         Map<String, LiveBroker> masters = routes.liveness().heardMasters();
         hasJoined |= !views.isEmpty() && !masters.isEmpty();
+        noteLosses(views.values());
         Symptom symptom = symptom(around, views.values());
         boolean isCalm =
                 symptom.trouble() == Trouble.NONE
@@ -138,6 +139,17 @@ public final class PeerWatch implements AutoCloseable {
                             .ifPresentOrElse(
                                     it -> routes.clients().spare(node, it), peer::noteBrokersGone);
                 });
+    }
+
+    /** A machine without power refuses no connection. Without a leader, the witnesses may be cut off themselves. */
+    private void noteLosses(Collection<PeerView> views) {
+        if (!views.isEmpty() && leadersAnswer().isPresent()) {
+            peers.forEach(
+                    (address, peer) -> {
+                        String node = PeerView.nodeOf(address);
+                        peer.noteHeardByOthers(views.stream().anyMatch(it -> it.hasBrokerOn(node)));
+                    });
+        }
     }
 
     private void ask() {
@@ -178,7 +190,7 @@ public final class PeerWatch implements AutoCloseable {
     private boolean mayOthersElect() {
         List<String> running =
                 peers.keySet().stream()
-                        .filter(it -> !peers.get(it).hasEnded())
+                        .filter(it -> peers.get(it).isSilent() && !peers.get(it).isGone())
                         .map(PeerView::nodeOf)
                         .toList();
         long voters =
@@ -191,13 +203,18 @@ public final class PeerWatch implements AutoCloseable {
 
     private Symptom symptom(Surroundings around, Collection<PeerView> views) {
         var none = new Symptom(Trouble.NONE, "");
+        long silent = peers.values().stream().filter(PeerProbe::isSilent).count();
+        boolean hearsNone = silent == peers.size();
+        // The larger part may have sets that work without controllers.
+        boolean isInSmallerPart = hearsNone || 2 * silent > peers.size() + 1;
+        if (isInSmallerPart && leadersAnswer().isEmpty() && mayOthersElect()) {
+            return new Symptom(
+                    hasJoined ? Trouble.CUT_OFF : Trouble.ALONE,
+                    "this node is cut off: "
+                            + (hearsNone ? "no other node answers" : "most nodes don't answer"));
+        }
         if (!hasJoined) {
             return none;
-        }
-        if (peers.values().stream().allMatch(PeerProbe::isSilent)
-                && leadersAnswer().isEmpty()
-                && mayOthersElect()) {
-            return new Symptom(Trouble.CUT_OFF, "this node is cut off: no other node answers");
         }
         if (machine.ioStallNanos() > STALL_NANOS) {
             return new Symptom(Trouble.STALLED, "this node has a stuck io thread: check its disk");

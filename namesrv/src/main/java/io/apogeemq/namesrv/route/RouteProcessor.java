@@ -127,7 +127,8 @@ public final class RouteProcessor implements RequestProcessor {
             return;
         }
         if (borrowed.isEmpty() && topic.isEmpty()) {
-            throw notFound(header.topic(), snapshot);
+            routes.clients().refuseRoute(reply, notFound(header.topic(), snapshot));
+            return;
         }
         TopicRouteData own =
                 topic.map(it -> snapshot.route(it, view))
@@ -149,7 +150,7 @@ public final class RouteProcessor implements RequestProcessor {
             TopicRouteData whole,
             boolean isStandard) {
         if (whole.queueDatas().isEmpty()) {
-            reply.fail(notFound(header.topic(), routes.snapshot()));
+            routes.clients().refuseRoute(reply, notFound(header.topic(), routes.snapshot()));
             return;
         }
         TopicRouteData route = wantsZone(header) ? inZone(whole, header.zoneName()) : whole;

@@ -34,6 +34,13 @@ class NodeFitnessTest {
                 closedTurns(10, Trouble.NONE, true) + closedTurns(20, Trouble.BROKEN_LINK, true));
     }
 
+    @Test
+    void whatMayBeTheLastOrTheFirstGatewayIsOpen() {
+        assertEquals(60, closedTurns(100, Trouble.CUT_OFF, false));
+        assertEquals(0, closedTurns(1, Trouble.NONE, false) + closedTurns(9, Trouble.ALONE, false));
+        assertEquals(ClientDismissal.When.AFTER_ROUTE, fitness.closesLookups());
+    }
+
     private int closedTurns(int turns, Trouble trouble, boolean hasFitPeer) {
         int closed = 0;
         for (int i = 0; i < turns; i++) {

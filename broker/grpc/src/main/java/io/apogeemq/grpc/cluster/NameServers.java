@@ -70,7 +70,7 @@ public final class NameServers {
 
     private CompletableFuture<TopicRouteData> route(CommandHeader header) {
         return new Question(RequestCode.GET_ROUTEINFO_BY_TOPIC, header, TopicRouteData::fromJson)
-                .ask(0, false);
+                .ask(0, null);
     }
 
     /** The brokers of a cluster, or all if it has none, as a route without queues. */
@@ -79,7 +79,7 @@ public final class NameServers {
                         RequestCode.GET_BROKER_CLUSTER_INFO,
                         CommandHeader.EMPTY,
                         body -> brokers(ClusterInfo.fromJson(body), cluster))
-                .ask(0, false);
+                .ask(0, null);
     }
 
     private static TopicRouteData brokers(ClusterInfo all, String cluster) {
@@ -102,6 +102,20 @@ public final class NameServers {
         return all;
     }
 
+    private record Answer(TopicRouteData route, boolean isCutOff) {
+        boolean isFinal() {
+            return !isCutOff && !route.brokerDatas().isEmpty();
+        }
+
+        Answer orBetter(Answer earlierOrNull) {
+            boolean isWorse =
+                    earlierOrNull != null
+                            && isCutOff
+                            && (!earlierOrNull.isCutOff || route.brokerDatas().isEmpty());
+            return isWorse ? earlierOrNull : this;
+        }
+    }
+
     private final class Question {
         private final List<String> all = inOrder();
         private final int code;
@@ -115,31 +129,36 @@ public final class NameServers {
         }
 
         /** One that has just restarted knows no topic, so "unknown" counts only if no other knows it. */
-        CompletableFuture<TopicRouteData> ask(int asked, boolean isUnknown) {
+        CompletableFuture<TopicRouteData> ask(int asked, Answer bestOrNull) {
+            boolean hasAnswer = bestOrNull != null;
             if (asked == all.size()) {
-                return isUnknown
-                        ? CompletableFuture.completedFuture(NO_BROKERS)
+                return hasAnswer
+                        ? CompletableFuture.completedFuture(bestOrNull.route())
                         : CompletableFuture.failedFuture(silence());
             }
             String address = all.get(asked);
-            CompletableFuture<TopicRouteData> answer =
-                    call(address, isUnknown || asked + 1 < all.size() ? TIMEOUT : TIMEOUT_OF_LAST);
-            if (isUnknown && timedOutNanos.containsKey(address)) {
-                return ask(asked + 1, true); // its answer only shows that it is back
+            CompletableFuture<Answer> answer =
+                    call(address, hasAnswer || asked + 1 < all.size() ? TIMEOUT : TIMEOUT_OF_LAST);
+            if (hasAnswer && timedOutNanos.containsKey(address)) {
+                return ask(asked + 1, bestOrNull); // its answer only shows that it is back
             }
             return answer.handle(
-                            (route, failure) -> {
-                                if (failure != null || route.brokerDatas().isEmpty()) {
-                                    return ask(asked + 1, isUnknown || failure == null);
+                            (told, failure) -> {
+                                if (failure != null || !told.isFinal()) {
+                                    return ask(
+                                            asked + 1,
+                                            failure != null
+                                                    ? bestOrNull
+                                                    : told.orBetter(bestOrNull));
                                 }
                                 first = address;
-                                return CompletableFuture.completedFuture(route);
+                                return CompletableFuture.completedFuture(told.route());
                             })
                     .thenCompose(next -> next);
         }
 
         /** A refused connection is no silence: it costs no time, and the server may be back in a moment. */
-        private CompletableFuture<TopicRouteData> call(String address, Duration timeout) {
+        private CompletableFuture<Answer> call(String address, Duration timeout) {
             long startNanos = clock.nanoTime();
             return caller.call(address, RemotingCommand.request(code, header), timeout)
                     .whenComplete(
@@ -163,17 +182,14 @@ public final class NameServers {
         }
     }
 
-    private static TopicRouteData read(
-            RemotingCommand answer, Function<byte[], TopicRouteData> parse) {
+    private static Answer read(RemotingCommand answer, Function<byte[], TopicRouteData> parse) {
         try {
+            boolean isCutOff = answer.fields().booleanOr(NodeLookup.CUT_OFF, false);
             if (answer.code() == ResponseCode.TOPIC_NOT_EXIST) {
-                return NO_BROKERS;
+                return new Answer(NO_BROKERS, isCutOff);
             }
             Statuses.requireSuccess(answer);
-            if (answer.fields().booleanOr(NodeLookup.CUT_OFF, false)) {
-                throw new Refusal(Code.INTERNAL_SERVER_ERROR, "the name server's node is cut off");
-            }
-            return parse.apply(answer.bodyBytes());
+            return new Answer(parse.apply(answer.bodyBytes()), isCutOff);
         } finally {
             answer.release();
         }

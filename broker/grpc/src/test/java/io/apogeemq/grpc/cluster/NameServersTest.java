@@ -8,13 +8,23 @@ import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.FrameDecoder;
+import io.apogeemq.remoting.command.FrameEncoder;
+import io.apogeemq.remoting.command.HeaderLayouts;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.route.BrokerData;
+import io.apogeemq.remoting.protocol.route.NodeLookup;
+import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -27,6 +37,7 @@ class NameServersTest {
 
     private final ManualClock clock = new ManualClock();
     private final Set<String> hung = new HashSet<>();
+    private final Set<String> cutOff = new HashSet<>();
     private final List<Open> open = new ArrayList<>();
     private final NameServers servers =
             new NameServers(() -> List.of("a", "b", "c"), new KnowingNoTopic(), clock);
@@ -73,12 +84,32 @@ class NameServersTest {
         }
     }
 
+    @Test
+    void theRouteOfACutOffNodeCountsOnlyIfNoOtherAnswers() {
+        cutOff.add("a");
+        assertEquals(List.of(), servers.route("Old").join().queueDatas());
+
+        hung.addAll(List.of("b", "c"));
+        CompletableFuture<TopicRouteData> route = servers.route("Old");
+        assertEquals(Duration.ofSeconds(2), timeOut().plus(timeOut()));
+        assertEquals(1, route.join().queueDatas().size());
+        assertTrue(servers.route("Old").isDone());
+    }
+
     /** Lets the oldest open request run out, and returns how long that took. */
     private Duration timeOut() {
         Open oldest = open.remove(0);
         clock.advance(oldest.timeout());
         oldest.answer().completeExceptionally(new TimeoutException());
         return oldest.timeout();
+    }
+
+    private static RemotingCommand received(RemotingCommand sent) {
+        ByteBuf frame = Unpooled.buffer();
+        new FrameEncoder().encode(sent, frame);
+        return new FrameDecoder(FrameDecoder.MAX_FRAME_BYTES, new HeaderLayouts())
+                .decode(frame)
+                .detach();
     }
 
     private final class KnowingNoTopic implements Caller {
@@ -88,12 +119,22 @@ class NameServersTest {
             var answer = new CompletableFuture<RemotingCommand>();
             if (hung.contains(address)) {
                 open.add(new Open(answer, timeout));
+            } else if (cutOff.contains(address)) {
+                var broker = new BrokerData("C", "b", new TreeMap<>(Map.of(1L, "a:1")), false, "");
+                var route =
+                        TopicRouteData.of(List.of(new QueueData("b", 1, 1, 6, 0)), List.of(broker));
+                answer.complete(
+                        RemotingCommand.response(
+                                ResponseCode.SUCCESS,
+                                null,
+                                out -> out.put(NodeLookup.CUT_OFF, true),
+                                route.toJson()));
             } else {
                 answer.complete(
                         RemotingCommand.response(
                                 ResponseCode.TOPIC_NOT_EXIST, "no route", CommandHeader.EMPTY));
             }
-            return answer;
+            return answer.thenApply(NameServersTest::received);
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.ServersSecret;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.setup.SilentNode;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -54,8 +55,12 @@ public final class FoundCluster {
             throw new UsageProblem("choose either --restored or --longest");
         }
         boolean decides = has("force") || has("restored") || has("longest");
-        long deadline = call.clock().nanoTime() + PATIENCE.toNanos();
         NodeStates states = survey();
+        if (has("force")) {
+            ClusterPlan plan = states.layout().orElseThrow().now();
+            states.absent().forEach(it -> SilentNode.requireDead(call, plan, it));
+        }
+        long deadline = call.clock().nanoTime() + PATIENCE.toNanos();
         while (decides && step(states) && call.clock().nanoTime() - deadline < 0) {
             call.pause(POLL.toNanos());
             states = survey();

@@ -109,7 +109,7 @@ public final class Doctor {
         refusals.run(cluster, findings);
         CHECKS.forEach(check -> check.run(cluster, findings));
         ChangingNodes.report(cluster, findings);
-        SickNodes.report(cluster, findings);
+        NodeFaultFindings.report(cluster, findings);
         DownNodes.report(cluster, findings);
         return findings.diagnosis(survey.nameServers());
     }

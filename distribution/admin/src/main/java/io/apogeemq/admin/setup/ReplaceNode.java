@@ -73,6 +73,7 @@ public final class ReplaceNode {
         nodes.requireAnswer();
         PlanEditor.requireSilent(
                 admin, dead, "only a dead node can be replaced, so stop it for good first");
+        nodes.plan().ifPresent(it -> SilentNode.requireDead(call, it.now(), dead));
         Optional<Plan> recorded = nodes.plan().filter(Plan::isRecorded);
         String controllers =
                 recorded.map(it -> it.now().controllers()).or(context::controllers).orElseThrow();

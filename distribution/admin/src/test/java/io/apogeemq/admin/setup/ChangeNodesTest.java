@@ -345,6 +345,13 @@ class ChangeNodesTest {
     }
 
     @Test
+    void doesNotReplaceANodeWhoseControllerStillAnswers() throws IOException {
+        nodes.silenceNameServer(TWO);
+
+        assertRefused("replaceNode --node " + TWO, "is alive at");
+    }
+
+    @Test
     void aBackupKeepsTheRecordedPlan() throws IOException {
         succeed(REMOVE);
 

@@ -181,6 +181,11 @@ final class ScriptedNodes implements AutoCloseable {
         server.start();
     }
 
+    void silenceNameServer(String node) {
+        stop(node);
+        listen(node, List.of(ClusterPlan.CONTROLLER_PORT), ProcessorTable.builder().build());
+    }
+
     void stop(String node) {
         servers.remove(node).close();
     }

@@ -11,7 +11,7 @@ public final class NodeLookup {
     /** There too, followed by a broker name: the epoch of its master, if that is heard. */
     public static final String EPOCH_OF = "epoch.";
 
-    /** True beside the route from a node that reaches no other. Any other answer is better. */
+    /** True beside a route, or its refusal, from a node that is cut off. Any other answer is better. */
     public static final String CUT_OFF = "cutOff";
 
     private NodeLookup() {}

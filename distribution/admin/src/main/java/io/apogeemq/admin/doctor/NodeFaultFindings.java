@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Gives each {@link NodeFault} one finding. It runs after the checks, and takes back the findings that only follow from the fault. */
-final class SickNodes {
+final class NodeFaultFindings {
     private static final Set<String> NETWORK_TASKS =
             Set.of("heartbeat", "registration", "ha-follow", "ha-tables");
     private static final Set<String> DISK_REFUSALS = Set.of("FLUSH_DISK_TIMEOUT", "SYSTEM_BUSY");
@@ -20,7 +20,7 @@ final class SickNodes {
     private final NodeLayout layout;
     private final List<NodeFault> faults;
 
-    private SickNodes(ClusterFacts cluster, NodeLayout layout) {
+    private NodeFaultFindings(ClusterFacts cluster, NodeLayout layout) {
         this.cluster = cluster;
         this.layout = layout;
         this.faults = NodeFault.in(cluster, layout);
@@ -29,7 +29,7 @@ final class SickNodes {
     static void report(ClusterFacts cluster, Findings findings) {
         cluster.topology()
                 .layout()
-                .ifPresent(it -> new SickNodes(cluster, it).replaceEffects(findings));
+                .ifPresent(it -> new NodeFaultFindings(cluster, it).replaceEffects(findings));
     }
 
     private void replaceEffects(Findings findings) {
@@ -60,8 +60,9 @@ final class SickNodes {
             case BROKER_UNREACHABLE -> isStuck(about.address()) && finding.variant().isEmpty();
             case CONTROLLER_UNREACHABLE ->
                     isThere
-                            && (finding.variant().equals("leader")
-                                    || !isEndOfLink(about.address()));
+                            && finding.variant().isEmpty()
+                            && !isEndOfLink(about.address())
+                            && (isStuck(about.address()) || controllerTimesOut(about.address()));
             case NAMESERVERS_DISAGREE ->
                     isThere
                             || isAlias(about.address())
@@ -76,7 +77,8 @@ final class SickNodes {
                             && (isThere || hasSickMember(about.brokerName()));
             case SERVER_UNWELL -> explainsState(finding);
             case REQUESTS_REFUSED ->
-                    DownNodes.REFUSALS.contains(finding.text("reason"))
+                    (DownNodes.REFUSALS.contains(finding.text("reason"))
+                                    && servesSickSet(about.address()))
                             || (isThere
                                     && (finding.text("reason").startsWith("CONTROLLER_")
                                             || DISK_REFUSALS.contains(finding.text("reason"))));
@@ -86,6 +88,12 @@ final class SickNodes {
                     isThere && cluster.isReplaced(about);
             default -> false;
         };
+    }
+
+    private boolean controllerTimesOut(String address) {
+        return cluster.controllers().stream()
+                .flatMap(it -> it.members().stream())
+                .anyMatch(it -> it.server().equals(address) && it.hasTimedOut());
     }
 
     private boolean explainsLag(Finding finding) {
@@ -157,6 +165,13 @@ final class SickNodes {
                         .flatMap(it -> it.replicasInfoTable().values().stream())
                         .flatMap(it -> it.notInSyncReplicas().stream())
                         .anyMatch(it -> it.brokerAddress().equals(address));
+    }
+
+    /** Refusals are counted for a whole process. A separate gateway serves all sets. */
+    private boolean servesSickSet(String address) {
+        return isAlias(address)
+                || layout.now().setsOn(NodeLayout.hostOf(address)).stream()
+                        .anyMatch(it -> hasSickMember(it.brokerName()));
     }
 
     private boolean hasSickMember(String set) {
