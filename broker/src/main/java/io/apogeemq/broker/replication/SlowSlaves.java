@@ -27,7 +27,7 @@ final class SlowSlaves {
     private static final long FORGIVEN_NANOS = Duration.ofMinutes(15).toNanos();
     private static final int CONFIRMING_CHECKS = 5;
 
-    /** A slave that returns after so long had an outage, which says nothing about its speed. */
+    /** A slave that returns after so long had an outage. That is forgotten as soon as it is on time. */
     private static final long OUTAGE_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** One connection of a slave. */
@@ -48,8 +48,9 @@ final class SlowSlaves {
 
     /** Outlives the connections of its id, since a slave that stutters loses them. */
     private static final class Slave {
-        private final Lateness lateness = new Lateness();
+        private Lateness lateness = new Lateness();
         private Progress progress;
+private boolean hadOutage;
         private Probation probation; // the latest; null: it was never slow
 
         boolean isSlow(long now) {
@@ -61,7 +62,16 @@ final class SlowSlaves {
             return progress.isInSync() || isSlow(now) || lateness.isInLongSpell();
         }
 
-        void blame(long now) {
+        void note(long now, boolean isLate) {
+if (hadOutage && !isLate) {
+hadOutage = false;
+probation = null;
+lateness = new Lateness();
+}
+lateness.note(now, isLate);
+}
+
+void blame(long now) {
             if (isSlow(now)) {
                 long since = probation.sinceNanos();
                 boolean isConfirmed =
@@ -94,11 +104,9 @@ final class SlowSlaves {
     }
 
     void connected(long id, Progress progress) {
-        Slave known = slaves.get(id);
-        if (known == null || clock.nanoTime() - known.progress.heardNanos() > OUTAGE_NANOS) {
-            slaves.put(id, new Slave());
-        }
-        slaves.get(id).progress = progress;
+Slave slave = slaves.computeIfAbsent(id, any -> new Slave());
+slave.hadOutage |= slave.progress != null && clock.nanoTime() - slave.progress.heardNanos() > OUTAGE_NANOS;
+slave.progress = progress;
     }
 
     /**
@@ -115,7 +123,7 @@ final class SlowSlaves {
             return;
         }
         for (Slave slave : slaves.values()) {
-            slave.lateness.note(now, slave.isWatched(now) && slave.progress.end() < checkedEnd);
+            slave.note(now, slave.isWatched(now) && slave.progress.end() < checkedEnd);
         }
         for (Slave slave : slaves.values()) {
             if (slave.lateness.isChronic(now) || slave.lateness.recurs()) {

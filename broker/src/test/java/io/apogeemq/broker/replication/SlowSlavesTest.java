@@ -162,13 +162,14 @@ class SlowSlavesTest {
     }
 
     @Test
-    void itReturnsAtOnceAfterAnOutage() {
+    void afterAnOutageItReturnsAsSoonAsItIsOnTime() {
         play(1, ON_TIME, ON_TIME);
         assertTrue(play(110, "x", ON_TIME));
 
         one = new Slave(1);
 
-        assertFalse(slow.isSlow(1));
+assertTrue(play(1, "x", ON_TIME));
+assertFalse(play(1, ON_TIME, ON_TIME));
     }
 
     /** Returns whether a slave was slow after any of the checks. */
