@@ -2,6 +2,7 @@ package io.apogeemq.remoting.vitals;
 
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.Remarks;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -69,6 +70,7 @@ public final class Stakes {
                     ResponseCode.FLUSH_SLAVE_TIMEOUT ->
                     true;
             case ResponseCode.NO_PERMISSION -> Remarks.isClosedForSends(remark);
+case ResponseCode.SYSTEM_ERROR -> Reason.TOO_FEW_REPLICAS.begins(remark);
             default -> false;
         };
     }
@@ -78,9 +80,9 @@ public final class Stakes {
         return GROUPS_OF_TOOLS.contains(group);
     }
 
-    /** Tools ask these of every server, to find out whether they may. */
+    /** Tools ask these of every server, to find out whether they may. With code 0, a client finds out whether it is alive. */
     private static boolean isProbe(int requestCode) {
-        return requestCode == RequestCode.WHO_AM_I
+        return requestCode == 0 || requestCode == RequestCode.WHO_AM_I
                 || requestCode == RequestCode.GET_ACCESS_STATE
                 || requestCode == RequestCode.GET_NODE_STATE
                 || requestCode == RequestCode.GET_VITALS;

@@ -39,7 +39,7 @@ final class LeaderAppends {
     private final Roster roster;
     private final Supplier<RaftServer.Division> division;
     private final Map<String, FollowerInfo> followers = new ConcurrentHashMap<>();
-    private final WriteStall stall = new WriteStall(Clock.SYSTEM, this::isFlushedByOthers);
+    private final LeaderDisk stall = new LeaderDisk(Clock.SYSTEM, this::isFlushedByOthers);
     private final AtomicLong stalledTerm = new AtomicLong(-1);
 
     LeaderAppends(

@@ -13,7 +13,7 @@ import java.util.function.LongPredicate;
  *
  * <p>Threads: safe for any thread.
  */
-final class WriteStall {
+final class LeaderDisk {
     private static final long LIMIT_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long MAX_ALLOWANCE_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -27,7 +27,7 @@ final class WriteStall {
     private OptionalLong deadlineNanos = OptionalLong.empty();
 
     /** @param isFlushedByOthers whether a majority without the leader has the entry at this index */
-    WriteStall(Clock clock, LongPredicate isFlushedByOthers) {
+    LeaderDisk(Clock clock, LongPredicate isFlushedByOthers) {
         this.clock = clock;
         this.isFlushedByOthers = isFlushedByOthers;
     }

@@ -7,10 +7,10 @@ import io.apogeemq.common.concurrent.ManualClock;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class WriteStallTest {
+class LeaderDiskTest {
     private final ManualClock clock = new ManualClock(0);
     private long flushedByOthers = 4;
-    private final WriteStall stall = new WriteStall(clock, index -> index <= flushedByOthers);
+    private final LeaderDisk stall = new LeaderDisk(clock, index -> index <= flushedByOthers);
 
     @Test
     void aLeaderIsStalledTwoSecondsAfterTheOthersHaveFlushed() {
