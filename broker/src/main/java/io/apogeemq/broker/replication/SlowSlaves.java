@@ -50,7 +50,7 @@ final class SlowSlaves {
     private static final class Slave {
         private Lateness lateness = new Lateness();
         private Progress progress;
-private boolean hadOutage;
+        private boolean hadOutage;
         private Probation probation; // the latest; null: it was never slow
 
         boolean isSlow(long now) {
@@ -63,15 +63,15 @@ private boolean hadOutage;
         }
 
         void note(long now, boolean isLate) {
-if (hadOutage && !isLate) {
-hadOutage = false;
-probation = null;
-lateness = new Lateness();
-}
-lateness.note(now, isLate);
-}
+            if (hadOutage && !isLate) {
+                hadOutage = false;
+                probation = null;
+                lateness = new Lateness();
+            }
+            lateness.note(now, isLate);
+        }
 
-void blame(long now) {
+        void blame(long now) {
             if (isSlow(now)) {
                 long since = probation.sinceNanos();
                 boolean isConfirmed =
@@ -104,9 +104,11 @@ void blame(long now) {
     }
 
     void connected(long id, Progress progress) {
-Slave slave = slaves.computeIfAbsent(id, any -> new Slave());
-slave.hadOutage |= slave.progress != null && clock.nanoTime() - slave.progress.heardNanos() > OUTAGE_NANOS;
-slave.progress = progress;
+        Slave slave = slaves.computeIfAbsent(id, any -> new Slave());
+        slave.hadOutage |=
+                slave.progress != null
+                        && clock.nanoTime() - slave.progress.heardNanos() > OUTAGE_NANOS;
+        slave.progress = progress;
     }
 
     /**

@@ -168,8 +168,8 @@ class SlowSlavesTest {
 
         one = new Slave(1);
 
-assertTrue(play(1, "x", ON_TIME));
-assertFalse(play(1, ON_TIME, ON_TIME));
+        assertTrue(play(1, "x", ON_TIME));
+        assertFalse(play(1, ON_TIME, ON_TIME));
     }
 
     /** Returns whether a slave was slow after any of the checks. */

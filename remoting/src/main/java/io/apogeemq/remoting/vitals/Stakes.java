@@ -70,7 +70,7 @@ public final class Stakes {
                     ResponseCode.FLUSH_SLAVE_TIMEOUT ->
                     true;
             case ResponseCode.NO_PERMISSION -> Remarks.isClosedForSends(remark);
-case ResponseCode.SYSTEM_ERROR -> Reason.TOO_FEW_REPLICAS.begins(remark);
+            case ResponseCode.SYSTEM_ERROR -> Reason.TOO_FEW_REPLICAS.begins(remark);
             default -> false;
         };
     }
@@ -82,7 +82,8 @@ case ResponseCode.SYSTEM_ERROR -> Reason.TOO_FEW_REPLICAS.begins(remark);
 
     /** Tools ask these of every server, to find out whether they may. With code 0, a client finds out whether it is alive. */
     private static boolean isProbe(int requestCode) {
-        return requestCode == 0 || requestCode == RequestCode.WHO_AM_I
+        return requestCode == 0
+                || requestCode == RequestCode.WHO_AM_I
                 || requestCode == RequestCode.GET_ACCESS_STATE
                 || requestCode == RequestCode.GET_NODE_STATE
                 || requestCode == RequestCode.GET_VITALS;

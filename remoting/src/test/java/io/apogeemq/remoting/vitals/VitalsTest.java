@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.Remarks;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -64,6 +65,23 @@ class VitalsTest {
         }
 
         assertEquals(4, alarms());
+    }
+
+    @Test
+    void whatASickPeerCausesPutsNoMessagesAtStake() {
+        String tooFew = Reason.TOO_FEW_REPLICAS.text();
+
+        assertEquals(
+                Optional.of(Stake.PROGRESS),
+                Stakes.of(
+                        RequestCode.SEND_MESSAGE,
+                        ResponseCode.SYSTEM_ERROR,
+                        tooFew,
+                        "Orders",
+                        "P"));
+        assertEquals(
+                Optional.empty(),
+                Stakes.of(0, ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "", "", ""));
     }
 
     @Test

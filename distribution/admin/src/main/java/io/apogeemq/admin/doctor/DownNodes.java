@@ -6,6 +6,7 @@ import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.remoting.code.Reason;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 /** Nodes of which no server answers. It runs last, and takes the place of the findings that only follow from them. */
 final class DownNodes {
     /** What a replica set answers while it lacks a master or copies. */
-    static final Set<String> REFUSALS =
+    private static final Set<String> REFUSALS =
             Set.of("SERVICE_NOT_AVAILABLE", "SLAVE_NOT_AVAILABLE", "FLUSH_SLAVE_TIMEOUT");
 
     private final ClusterFacts cluster;
@@ -46,6 +47,11 @@ final class DownNodes {
                             findings.speakOfNodes();
                             new DownNodes(cluster, it).replaceEffects(findings);
                         });
+    }
+
+    static boolean isForLackOfCopies(Finding refusal) {
+        return REFUSALS.contains(refusal.text("reason"))
+                || Reason.TOO_FEW_REPLICAS.begins(refusal.text("answer"));
     }
 
     private void replaceEffects(Findings findings) {
@@ -98,7 +104,7 @@ final class DownNodes {
                                                                     .contains(it + ':'))
                                     || (!hasMajority() && finding.text("task").equals("heartbeat"));
             case REQUESTS_REFUSED ->
-                    REFUSALS.contains(finding.text("reason"))
+                    isForLackOfCopies(finding)
                             && layout.sets().stream()
                                     .map(ClusterPlan.ReplicaSet::brokerName)
                                     .anyMatch(it -> hasDeadMember(it) && isStopped(it));

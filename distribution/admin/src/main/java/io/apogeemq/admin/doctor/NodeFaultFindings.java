@@ -76,18 +76,25 @@ final class NodeFaultFindings {
                     finding.variant().equals("copies")
                             && (isThere || hasSickMember(about.brokerName()));
             case SERVER_UNWELL -> explainsState(finding);
-            case REQUESTS_REFUSED ->
-                    (DownNodes.REFUSALS.contains(finding.text("reason"))
-                                    && servesSickSet(about.address()))
-                            || (isThere
-                                    && (finding.text("reason").startsWith("CONTROLLER_")
-                                            || DISK_REFUSALS.contains(finding.text("reason"))));
+            case REQUESTS_REFUSED -> explainsRefusal(finding);
             // A member that does not follow its master has old tables.
             case UNLIKE_USERS -> isBehind(about.address()) || isBehind(finding.text("other"));
             case MISSING_SETTINGS, NO_MEMBER, GROUP_IN_TROUBLE, OLD_TRANSACTIONS ->
                     isThere && cluster.isReplaced(about);
             default -> false;
         };
+    }
+
+    private boolean explainsRefusal(Finding finding) {
+        String address = finding.about().address();
+        String reason = finding.text("reason");
+        // A controller that does not hear the leader keeps asking the others for votes.
+        boolean isVote =
+                finding.text("request").equals("RAFT_MESSAGE") && reason.equals("SYSTEM_BUSY");
+        return isVote
+                || (DownNodes.isForLackOfCopies(finding) && servesSickSet(address))
+                || (isSick(address)
+                        && (reason.startsWith("CONTROLLER_") || DISK_REFUSALS.contains(reason)));
     }
 
     private boolean controllerTimesOut(String address) {

@@ -69,7 +69,9 @@ class SickNodeIT {
     private static final Duration MOVING = Duration.ofSeconds(7);
 
     /** Notes may tell of the faults before. */
-    private static final Pattern FINDING = Pattern.compile("(?m)^(?!Note)\\S.* \\[([a-z-]+)]\\n(.*)");
+    private static final Pattern FINDING =
+            Pattern.compile("(?m)^(?!Note)\\S.* \\[([a-z-]+)]\\n(.*)");
+
     private static final Pattern SICK_NODE =
             Pattern.compile("(?m)^apogee_controller_node_sick\\{.*\\bsick_node=\"([^\"]+)\".*} 1");
 
@@ -93,10 +95,12 @@ class SickNodeIT {
         STUTTER,
         SLOW_DISK;
 
-/** A thread that then touches a mapped file stops the whole JVM at its next collection. */
-boolean hangs() { return this == HUNG_LEADER || this == HUNG_FOLLOWER; }
+        /** A thread that then touches a mapped file stops the whole JVM at its next collection. */
+        boolean hangs() {
+            return this == HUNG_LEADER || this == HUNG_FOLLOWER;
+        }
 
-@Override
+        @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
@@ -183,7 +187,7 @@ boolean hangs() { return this == HUNG_LEADER || this == HUNG_FOLLOWER; }
         traffic.step(fault.toString());
         long from = System.currentTimeMillis();
         boolean isFrozen;
-Runnable cure = begin(fault, node);
+        Runnable cure = begin(fault, node);
         try {
             traffic.playFor(LENGTH);
             Set<String> reported = sickByMetric();
@@ -191,7 +195,7 @@ Runnable cure = begin(fault, node);
             String diagnosis = nodes.outputOf("doctor");
             System.out.printf("sick by the metric: %s%ndoctor:%n%s", reported, diagnosis.indent(4));
             isFrozen = fault.hangs() && diagnosis.contains("[node-down]");
-checks.add(() -> assertMetric(fault, node, reported));
+            checks.add(() -> assertMetric(fault, node, reported));
             checks.add(() -> assertFinding(fault, node, diagnosis, isFrozen));
         } finally {
             cure.run();
@@ -210,7 +214,6 @@ checks.add(() -> assertMetric(fault, node, reported));
         traffic.finish(group -> true);
     }
 
-    
     private String victim(Fault fault, String leader) {
         return switch (fault) {
             case PAUSE, HUNG_LEADER -> leader;
@@ -340,7 +343,8 @@ checks.add(() -> assertMetric(fault, node, reported));
                 "the metric shows " + reported);
     }
 
-    private void assertFinding(Fault fault, String node, String diagnosis, boolean isFrozen) { List<MatchResult> findings = FINDING.matcher(diagnosis).results().toList();
+    private void assertFinding(Fault fault, String node, String diagnosis, boolean isFrozen) {
+        List<MatchResult> findings = FINDING.matcher(diagnosis).results().toList();
         String kind = fault == Fault.BROKEN_LINK ? "link-broken" : "node-sick";
         assertEquals(
                 fault == Fault.PAUSE ? List.of() : List.of(isFrozen ? "node-down" : kind),
@@ -369,14 +373,17 @@ checks.add(() -> assertMetric(fault, node, reported));
                 elections.values().stream().allMatch(it -> it <= most), "elections: " + elections);
     }
 
-    private void assertServed(Fault fault, long from, boolean isFrozen) { List<String> breaches = new ArrayList<>();
+    private void assertServed(Fault fault, long from, boolean isFrozen) {
+        List<String> breaches = new ArrayList<>();
         System.out.printf("%-14s %s%n", fault, FaultWindow.HEADINGS);
         for (Application application : applications) {
             var window =
                     new FaultWindow(traffic.tallyOf(application), from, from + LENGTH.toMillis());
             System.out.printf("%-14s %s%n", application, window.row());
             // A frozen gateway can't send the SDK away.
-if (!isFrozen || application != Application.SDK) { window.breaches().forEach(it -> breaches.add(application + ": " + it)); }
+            if (!isFrozen || application != Application.SDK) {
+                window.breaches().forEach(it -> breaches.add(application + ": " + it));
+            }
         }
         assertEquals(List.of(), breaches, "after the promised time");
     }
