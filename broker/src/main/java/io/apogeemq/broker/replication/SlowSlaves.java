@@ -13,7 +13,7 @@ import java.util.TreeSet;
  * the log had at the one before. It is <em>slow</em> if it keeps being late while enough others are not. So an overload of all
  * makes nobody slow.
  *
- * <p>It stays slow until that has not happened for 10 s, and for twice as long after each relapse.
+ * <p>It stays slow until it has been on time for 10 s, and for twice as long after each relapse.
  *
  * <p>Threads: the lock of the {@link InSyncSet} guards it.
  */
@@ -25,7 +25,7 @@ final class SlowSlaves {
     private static final int RARE_DOUBLINGS = 2; // outlasts the gap between rare spells
 
     private static final long FORGIVEN_NANOS = Duration.ofMinutes(15).toNanos();
-    private static final int CONFIRMING_CHECKS = 5;
+    private static final int CONFIRMING_CHECKS = 3;
 
     /** A slave that returns after so long had an outage. That is forgotten as soon as it is on time. */
     private static final long OUTAGE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -128,7 +128,8 @@ final class SlowSlaves {
             slave.note(now, slave.isWatched(now) && slave.progress.end() < checkedEnd);
         }
         for (Slave slave : slaves.values()) {
-            if (slave.lateness.isChronic(now) || slave.lateness.recurs()) {
+            boolean isStillLate = slave.isSlow(now) && slave.lateness.isLate();
+            if (isStillLate || slave.lateness.isChronic(now) || slave.lateness.recurs()) {
                 compare(slave, needed, now);
             }
         }

@@ -73,6 +73,15 @@ class SlowSlavesTest {
     }
 
     @Test
+    void singleLostPacketsKeepItOut() {
+        play(21, "x", ON_TIME);
+
+        play(400, ".".repeat(69) + "x", ON_TIME);
+
+        assertEquals(Set.of(1L), slow.confirmed());
+    }
+
+    @Test
     void aStutterCountsAcrossConnections() {
         assertFalse(play(30, STUTTER, ON_TIME));
         one = new Slave(1);
