@@ -109,7 +109,9 @@ final class DefaultClientsScenario {
         client.setNamesrvAddr(bench.nameServers());
         client.setInstanceName(prefix + instance);
         client.setPollNameServerInterval(intervalMillis);
-        client.setHeartbeatBrokerInterval(intervalMillis);
+        if (!IS_BY_SET) { // as the manual says, heartbeats to a hung node delay the polls
+            client.setHeartbeatBrokerInterval(intervalMillis);
+        }
     }
 
     private void startSenders() {
