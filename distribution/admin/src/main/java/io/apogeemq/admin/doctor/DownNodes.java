@@ -49,6 +49,11 @@ final class DownNodes {
                         });
     }
 
+    /** An SDK that has left a silent gateway is a member twice, until that gateway's connections end. */
+    static boolean mayComeFromGateway(Finding ofGroup) {
+        return ofGroup.variant().equals("duplicate-ids");
+    }
+
     static boolean isForLackOfCopies(Finding refusal) {
         return REFUSALS.contains(refusal.text("reason"))
                 || Reason.TOO_FEW_REPLICAS.begins(refusal.text("answer"));
@@ -103,6 +108,7 @@ final class DownNodes {
                                                             finding.text("problem")
                                                                     .contains(it + ':'))
                                     || (!hasMajority() && finding.text("task").equals("heartbeat"));
+            case GROUP_IN_TROUBLE -> mayComeFromGateway(finding);
             case REQUESTS_REFUSED ->
                     isForLackOfCopies(finding)
                             && layout.sets().stream()

@@ -79,7 +79,8 @@ final class NodeFaultFindings {
             case REQUESTS_REFUSED -> explainsRefusal(finding);
             // A member that does not follow its master has old tables.
             case UNLIKE_USERS -> isBehind(about.address()) || isBehind(finding.text("other"));
-            case MISSING_SETTINGS, NO_MEMBER, GROUP_IN_TROUBLE, OLD_TRANSACTIONS ->
+            case GROUP_IN_TROUBLE -> DownNodes.mayComeFromGateway(finding);
+            case MISSING_SETTINGS, NO_MEMBER, OLD_TRANSACTIONS ->
                     isThere && cluster.isReplaced(about);
             default -> false;
         };
