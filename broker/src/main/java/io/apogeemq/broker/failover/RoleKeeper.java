@@ -383,6 +383,7 @@ public final class RoleKeeper implements AutoCloseable {
     }
 
     private ControllerHeartbeatRequestHeader report(boolean isLeaving) {
+        Optional<Slaves> slaves = broker.slaves(leadingEpoch());
         return new ControllerHeartbeatRequestHeader(
                 new BrokerHeartbeatRequestHeader(
                         identity.clusterName(),
@@ -397,12 +398,12 @@ public final class RoleKeeper implements AutoCloseable {
                 isLeaving ? Condition.LEAVING : broker.condition(),
                 true,
                 Room.valueOf(broker.room().name()),
-                broker.slaves(leadingEpoch()).map(Slaves::eligible).orElse(Set.of()),
+                slaves.map(Slaves::eligible).orElse(Set.of()),
                 isPreferred,
                 hasResignedFrom(broker.epoch()),
                 testimony.isPresent() ? broker.standing() : Standing.ELSEWHERE,
                 broker.origin(),
-                broker.slaves(leadingEpoch()).map(Slaves::slow).orElse(Set.of()),
+                slaves.map(Slaves::slow).orElse(Set.of()),
                 broker.writeStall().toMillis());
     }
 

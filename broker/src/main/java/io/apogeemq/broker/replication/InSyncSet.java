@@ -208,7 +208,7 @@ final class InSyncSet implements Replicas, Slaves {
                     all.add(added);
                     replicas = List.copyOf(all);
                     noteLost(added);
-                    if (leadership.isElected() && id != Standbys.ID) {
+                    if (leadership.isElected()) {
                         slow.connected(id, added);
                     }
                 });
