@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  *
  * <p>Threads: used under the lock of the journal; others get each new content through the listener.
  */
-final class UserTable implements StateTable {
+final class UserTable extends StateTable {
     static final String NAME = "users";
     private static final String DELETED = "deleted";
     private static final String VERSION = "version";
@@ -87,6 +87,8 @@ final class UserTable implements StateTable {
     private Content content = Content.empty(); // guarded by the lock of the journal
 
     UserTable(KeyRing keys, Consumer<Content> listener) {
+        // A new member must not admit the first password, or revoked users, while it copies.
+        super(NAME, "users.json", Trait.MAY_RUN_AHEAD);
         this.keys = keys;
         this.listener = listener;
     }
@@ -125,16 +127,6 @@ final class UserTable implements StateTable {
 
     static boolean isDeletion(StateEntry entry) {
         return entry.isRemoval() || Arrays.equals(entry.value(), tombstone(entry.key()).value());
-    }
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "users.json";
     }
 
     @Override
@@ -225,12 +217,6 @@ final class UserTable implements StateTable {
                                         ? entry(row.stored(), content.versions.get(name))
                                         : entry(row.stored())));
         return entries;
-    }
-
-    /** Otherwise a new member would admit the first password, and revoked users, for as long as it copies. */
-    @Override
-    public boolean mayRunAhead() {
-        return true;
     }
 
     private Row rowOf(StoredUser stored) {

@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>Threads: changed under the lock of the journal; any thread reads.
  */
-public final class ChainTable implements StateTable, TopicDependent {
+public final class ChainTable extends StateTable implements TopicDependent {
 
     public static final String FILE_NAME = "archive.json";
 
@@ -47,6 +47,7 @@ public final class ChainTable implements StateTable, TopicDependent {
     private volatile boolean isRestored;
 
     private ChainTable(StateJournal journal, TopicConfigs topics, boolean hasArchive) {
+        super(NAME, FILE_NAME);
         this.hasArchive = hasArchive;
         this.journal = journal;
         this.topics = topics;
@@ -144,16 +145,6 @@ public final class ChainTable implements StateTable, TopicDependent {
                 .map(it -> entry(it.withRetention(retention)))
                 .stream()
                 .toList();
-    }
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return FILE_NAME;
     }
 
     @Override

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *
  * <p>Threads: changed under the lock of the journal; any thread reads.
  */
-final class ForeignTable implements StateTable {
+final class ForeignTable extends StateTable {
     private static final String NAME = "foreignObjects";
     private static final String COPIED = "copied/";
     private static final String REMOVED = "removed/";
@@ -72,6 +72,11 @@ final class ForeignTable implements StateTable {
     private final Map<String, Removed> removed = new ConcurrentSkipListMap<>(); // by key
     private volatile long timeMillis;
 
+    ForeignTable() {
+        // Without the file, objects are kept, and messages may be copied again.
+        super(NAME, NAME + ".json", Trait.CAN_BE_REBUILT);
+    }
+
     Stream<Copied> copied() {
         return copied.values().stream();
     }
@@ -103,24 +108,8 @@ final class ForeignTable implements StateTable {
     }
 
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return NAME + ".json";
-    }
-
-    @Override
     public boolean isUnused() {
         return copied.isEmpty() && removed.isEmpty();
-    }
-
-    /** Without it, objects are kept, and messages may be copied again. */
-    @Override
-    public boolean canBeRebuilt() {
-        return true;
     }
 
     @Override

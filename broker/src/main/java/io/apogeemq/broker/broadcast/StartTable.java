@@ -1,21 +1,16 @@
 package io.apogeemq.broker.broadcast;
 
+import io.apogeemq.broker.state.JsonRowTable;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
-import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.BroadcastStarts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 
 /**
  * The store times from which broadcasting clients read their topics; stored in {@code config/broadcastClients.json}. An
@@ -23,16 +18,15 @@ import java.util.function.Consumer;
  *
  * <p>Threads: any thread reads and adds, without blocking. The next tick records what was added.
  */
-final class StartTable implements StateTable {
+final class StartTable extends JsonRowTable<BroadcastStarts> {
     static final String NAME = "broadcast-clients";
 
-    private static final String ROWS = "clients";
-
     private final StateJournal journal;
-    private final Map<String, BroadcastStarts> rows = new ConcurrentHashMap<>();
     private final Set<String> unrecorded = ConcurrentHashMap.newKeySet();
 
     StartTable(StateJournal journal) {
+        // Heartbeats rebuild it.
+        super(NAME, "broadcastClients.json", "clients", Trait.CAN_BE_REBUILT);
         this.journal = journal;
     }
 
@@ -60,26 +54,6 @@ final class StartTable implements StateTable {
     }
 
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "broadcastClients.json";
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true; // from heartbeats
-    }
-
-    @Override
-    public boolean isUnused() {
-        return rows.isEmpty();
-    }
-
-    @Override
     public void tick() {
         List<StateEntry> entries = new ArrayList<>();
         for (String group : unrecorded) {
@@ -93,22 +67,7 @@ final class StartTable implements StateTable {
     }
 
     @Override
-    public void apply(List<StateEntry> entries, long endOffset) {
-        entries.forEach(it -> it.applyTo(rows, row -> WireJson.read(row, BroadcastStarts.class)));
-    }
-
-    @Override
-    public Consumer<JsonOut> snapshot() {
-        Map<String, BroadcastStarts> copy = new TreeMap<>(rows);
-        return out -> out.objectsByName(ROWS, copy);
-    }
-
-    @Override
-    public void restore(JsonObject snapshot) {
-        Map<String, BroadcastStarts> read =
-                snapshot.objectOrEmpty(ROWS)
-                        .toMap(JsonValue::asString, it -> it.asObject().as(BroadcastStarts.class));
-        rows.clear();
-        rows.putAll(read);
+    protected BroadcastStarts read(JsonObject row) {
+        return row.as(BroadcastStarts.class);
     }
 }

@@ -18,10 +18,14 @@ import java.util.function.Consumer;
  *
  * <p>Threads: changed under the lock of the journal; any thread reads.
  */
-final class HoldTable implements StateTable {
+final class HoldTable extends StateTable {
     private static final String NAME = "copyHolds";
 
     private volatile Map<String, CopyHold> holds = new ConcurrentSkipListMap<>();
+
+    HoldTable() {
+        super(NAME, "copyHolds.json");
+    }
 
     Optional<CopyHold> find(CopyHold like) {
         return Optional.ofNullable(holds.get(key(like)));
@@ -61,24 +65,8 @@ final class HoldTable implements StateTable {
     }
 
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "copyHolds.json";
-    }
-
-    @Override
     public void apply(List<StateEntry> entries, long endOffset) {
-        for (StateEntry entry : entries) {
-            if (entry.isRemoval()) {
-                holds.remove(entry.key());
-            } else {
-                holds.put(entry.key(), CopyHold.fromJson(entry.value()));
-            }
-        }
+        entries.forEach(it -> it.applyTo(holds, CopyHold::fromJson));
     }
 
     @Override

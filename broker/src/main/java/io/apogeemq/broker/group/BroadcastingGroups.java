@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  *
  * <p>Threads: any thread reads, and on a master changes, without blocking. The next tick records the changes.
  */
-public final class BroadcastingGroups implements StateTable {
+public final class BroadcastingGroups extends StateTable {
     static final String NAME = "broadcasting-groups";
 
     private static final String ROWS = "groups";
@@ -32,6 +32,7 @@ public final class BroadcastingGroups implements StateTable {
     private final Set<String> unrecorded = ConcurrentHashMap.newKeySet();
 
     BroadcastingGroups(StateJournal journal, ConsumerGroups consumers) {
+        super(NAME, "broadcastingGroups.json", Trait.CAN_BE_REBUILT); // from heartbeats
         this.journal = journal;
         this.consumers = consumers;
     }
@@ -67,21 +68,6 @@ public final class BroadcastingGroups implements StateTable {
     }
 
     // ---- the journal's side
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "broadcastingGroups.json";
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true; // from heartbeats
-    }
 
     @Override
     public boolean isUnused() {

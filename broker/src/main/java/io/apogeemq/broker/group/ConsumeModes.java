@@ -20,12 +20,15 @@ import java.util.function.Predicate;
  *
  * <p>Threads: any thread looks up without a lock; changes come under the lock of the journal.
  */
-public final class ConsumeModes implements StateTable {
+public final class ConsumeModes extends StateTable {
     private static final String NAME = "consume-modes";
 
     private final Map<String, RequestMode> modes = new ConcurrentHashMap<>();
 
-    ConsumeModes() {}
+    ConsumeModes() {
+        // Without the file, groups pull, from the same offsets.
+        super(NAME, "messageRequestMode.json", Trait.CAN_BE_REBUILT);
+    }
 
     /** Empty if no mode was set: then the broker's default holds. */
     public Optional<RequestMode> find(String group, String topic) {
@@ -75,34 +78,13 @@ public final class ConsumeModes implements StateTable {
     // ---- the journal's side
 
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "messageRequestMode.json";
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true; // groups pull then, from the same offsets
-    }
-
-    @Override
     public boolean isUnused() {
         return modes.isEmpty();
     }
 
     @Override
     public void apply(List<StateEntry> entries, long endOffset) {
-        for (StateEntry entry : entries) {
-            if (entry.isRemoval()) {
-                modes.remove(entry.key());
-            } else {
-                modes.put(entry.key(), RequestMode.fromJson(entry.value()));
-            }
-        }
+        entries.forEach(it -> it.applyTo(modes, RequestMode::fromJson));
     }
 
     @Override

@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Errors: {@link RequestRefused} if a change can't be appended; it does not happen then.
  */
-public final class GroupConfigs implements StateTable {
+public final class GroupConfigs extends StateTable {
     private static final String NAME = "groups";
     private static final Logger log = LoggerFactory.getLogger(GroupConfigs.class);
 
@@ -91,6 +91,7 @@ public final class GroupConfigs implements StateTable {
     private volatile Predicate<String> hasOffsets = group -> false;
 
     private GroupConfigs(StateJournal journal, BooleanSupplier autoCreates, Clock clock) {
+        super(NAME, "subscriptionGroup.json");
         this.journal = journal;
         this.autoCreates = requireNonNull(autoCreates, "autoCreates");
         this.clock = requireNonNull(clock, "clock");
@@ -388,16 +389,6 @@ public final class GroupConfigs implements StateTable {
     }
 
     // ---- the journal's side
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "subscriptionGroup.json";
-    }
 
     @Override
     public void loaded(boolean isComplete) {

@@ -1,19 +1,15 @@
 package io.apogeemq.broker.group;
 
+import io.apogeemq.broker.state.JsonRowTable;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
-import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 
 /**
  * The consumers that were connected last; stored in {@code config/lastConsumers.json}. An entry has the key
@@ -21,15 +17,15 @@ import java.util.function.Consumer;
  *
  * <p>Threads: guarded by the lock of the journal.
  */
-final class MemberTable implements StateTable {
+final class MemberTable extends JsonRowTable<ConsumerData> {
     static final String NAME = "last-consumers";
-    private static final String ROWS = "consumers";
 
     private final StateJournal journal;
-    private Map<String, ConsumerData> rows = new TreeMap<>();
     private Runnable onTick = () -> {};
 
     MemberTable(StateJournal journal) {
+        // Heartbeats rebuild it.
+        super(NAME, "lastConsumers.json", "consumers", Trait.CAN_BE_REBUILT);
         this.journal = journal;
     }
 
@@ -57,7 +53,7 @@ final class MemberTable implements StateTable {
     /** Call under the lock. If the log takes nothing, only the file gets the change. */
     void replace(Map<String, ConsumerData> wanted, boolean mayAppend) {
         List<StateEntry> entries = new ArrayList<>();
-        for (String key : rows.keySet()) {
+        for (String key : new TreeSet<>(rows.keySet())) {
             if (!wanted.containsKey(key)) {
                 entries.add(StateEntry.removal(NAME, key));
             }
@@ -69,7 +65,7 @@ final class MemberTable implements StateTable {
                     }
                 });
         if (!entries.isEmpty()) {
-            journal.changeLocally(this, () -> rows = new TreeMap<>(wanted));
+            journal.changeLocally(this, () -> setRows(wanted));
             if (mayAppend) {
                 journal.record(this, entries);
             }
@@ -79,50 +75,12 @@ final class MemberTable implements StateTable {
     // ---- the journal's side
 
     @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "lastConsumers.json";
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true; // from heartbeats
-    }
-
-    @Override
-    public boolean isUnused() {
-        return rows.isEmpty();
-    }
-
-    @Override
     public void tick() {
         onTick.run();
     }
 
     @Override
-    public void apply(List<StateEntry> entries, long endOffset) {
-        for (StateEntry entry : entries) {
-            entry.applyTo(rows, value -> WireJson.read(value, ConsumerData.class));
-        }
-    }
-
-    @Override
-    public Consumer<JsonOut> snapshot() {
-        Map<String, ConsumerData> copy = new TreeMap<>(rows);
-        return out -> out.objectsByName(ROWS, copy);
-    }
-
-    @Override
-    public void restore(JsonObject snapshot) {
-        rows =
-                new TreeMap<>(
-                        snapshot.objectOrEmpty(ROWS)
-                                .toMap(
-                                        JsonValue::asString,
-                                        it -> ConsumerData.read(it.asObject())));
+    protected ConsumerData read(JsonObject row) {
+        return row.as(ConsumerData.class);
     }
 }

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  *
  * <p>Threads: guarded by the lock of the journal, except for {@link #of} and {@link #changed}.
  */
-final class CursorTable implements StateTable {
+final class CursorTable extends StateTable {
     private static final String NAME = "lite-offsets";
     private static final String MEMBER = "cursors";
     private static final int PART_BYTES = 48 << 10;
@@ -54,6 +54,7 @@ final class CursorTable implements StateTable {
     private volatile Consumer<Key> onRemoval = key -> {};
 
     CursorTable(StateJournal journal) {
+        super(NAME, "liteOffsets.json", Trait.CAN_BE_REBUILT);
         this.journal = journal;
     }
 
@@ -161,21 +162,6 @@ final class CursorTable implements StateTable {
     }
 
     // ---- the journal's side
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "liteOffsets.json";
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true;
-    }
 
     @Override
     public boolean isUnused() {

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threads: not for io threads; guarded by the lock of the journal.
  */
-public final class OffsetTable implements StateTable {
+public final class OffsetTable extends StateTable {
     private static final Logger log = LoggerFactory.getLogger(OffsetTable.class);
     private static final String RESETS = "pendingResets";
     private static final String UNFORWARDED = "unforwardedCommits";
@@ -64,6 +64,7 @@ public final class OffsetTable implements StateTable {
             Path configDir,
             Set<String> knownGroups,
             Clock clock) {
+        super(OffsetRow.TABLE, "consumerOffset.json", Trait.CAN_BE_REBUILT);
         this.journal = journal;
         this.offsets = offsets;
         this.store = store;
@@ -176,21 +177,6 @@ public final class OffsetTable implements StateTable {
     }
 
     // ---- the journal's side
-
-    @Override
-    public String name() {
-        return OffsetRow.TABLE;
-    }
-
-    @Override
-    public String fileName() {
-        return "consumerOffset.json";
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true;
-    }
 
     @Override
     public void tick() {

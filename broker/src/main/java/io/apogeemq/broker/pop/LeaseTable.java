@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threads: guarded by the lock of the journal.
  */
-final class LeaseTable implements StateTable {
+final class LeaseTable extends StateTable {
     private static final Logger log = LoggerFactory.getLogger(LeaseTable.class);
     private static final String NAME = "pop-leases";
     private static final String ROWS = "queues";
@@ -49,6 +49,7 @@ final class LeaseTable implements StateTable {
     private final SortedMap<String, Long> unflushed = new TreeMap<>();
 
     LeaseTable(StateJournal journal, OffsetTable offsets, MessageStore store) {
+        super(NAME, "popLeases.json", Trait.CAN_BE_REBUILT);
         this.store = store;
         this.journal = journal;
         this.offsets = offsets;
@@ -204,21 +205,6 @@ final class LeaseTable implements StateTable {
     }
 
     // ---- the journal's side
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "popLeases.json";
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true;
-    }
 
     @Override
     public boolean isUnused() {

@@ -9,23 +9,17 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Tells that {@link Seeding} is over for good. Threads: changed under the lock of the journal, read by any. */
-final class SeedTable implements StateTable {
+final class SeedTable extends StateTable {
     private static final String KEY = "model";
 
     private volatile String model = "";
 
+    SeedTable() {
+        super("seed", "seed.json");
+    }
+
     StateEntry entry(String modelName) {
         return new StateEntry(name(), KEY, modelName.getBytes(StandardCharsets.UTF_8));
-    }
-
-    @Override
-    public String name() {
-        return "seed";
-    }
-
-    @Override
-    public String fileName() {
-        return "seed.json";
     }
 
     @Override

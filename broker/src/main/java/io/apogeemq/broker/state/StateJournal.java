@@ -316,7 +316,7 @@ public final class StateJournal {
                 });
     }
 
-    /** Takes from such a snapshot the tables that {@link StateTable#mayRunAhead}, until it can be installed. */
+    /** Takes from such a snapshot the tables that {@link StateTable.Trait#MAY_RUN_AHEAD}, until it can be installed. */
     public void runAhead(JsonObject tables) {
         locked(
                 () -> {

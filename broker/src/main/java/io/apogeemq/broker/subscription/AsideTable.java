@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  *
  * <p>Threads: any thread looks up without a lock; changes come under the lock of the journal.
  */
-final class AsideTable implements StateTable {
+final class AsideTable extends StateTable {
 
     /** Of about 1 KB each. */
     static final int MAX_PAGES = 16_384;
@@ -88,6 +88,10 @@ final class AsideTable implements StateTable {
             new ConcurrentSkipListMap<>(
                     Comparator.comparing(Key::pile).thenComparingLong(Key::base));
 
+    AsideTable() {
+        super(NAME, "setAside.json");
+    }
+
     /** By pile, and then by offset. */
     Collection<Page> pages() {
         return pages.values();
@@ -131,16 +135,6 @@ final class AsideTable implements StateTable {
     }
 
     // ---- the journal's side
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "setAside.json";
-    }
 
     @Override
     public boolean isUnused() {

@@ -1,21 +1,16 @@
 package io.apogeemq.broker.subscription;
 
 import io.apogeemq.broker.filter.FilterTable;
+import io.apogeemq.broker.state.JsonRowTable;
 import io.apogeemq.broker.state.StateEntry;
-import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 
 /**
  * The subscriptions of members that differ, so that a new master knows them before all have connected; stored in
@@ -23,11 +18,11 @@ import java.util.function.Consumer;
  *
  * <p>Threads: guarded by the lock of the journal, but for {@link #isUnused}.
  */
-final class DisputeTable implements StateTable {
+final class DisputeTable extends JsonRowTable<DisputeTable.Row> {
 
     private static final String NAME = "different-subscriptions";
 
-    private record Row(Set<Interest> interests, boolean isOrderly) implements JsonBody {
+    record Row(Set<Interest> interests, boolean isOrderly) implements JsonBody {
 
         @Override
         public void write(JsonOut out) {
@@ -39,9 +34,10 @@ final class DisputeTable implements StateTable {
     }
 
     private final FilterTable filters;
-    private final Map<String, Row> rows = new ConcurrentHashMap<>();
 
     DisputeTable(FilterTable filters) {
+        // Heartbeats rebuild it.
+        super(NAME, "differentSubscriptions.json", "topics", Trait.CAN_BE_REBUILT);
         this.filters = filters;
     }
 
@@ -78,54 +74,11 @@ final class DisputeTable implements StateTable {
         return dispute.group + '@' + dispute.topic;
     }
 
-    private Row read(JsonObject in) {
+    @Override
+    protected Row read(JsonObject in) {
         return new Row(
                 new HashSet<>(
                         in.arrayOrEmpty("members").toObjects(it -> Interest.read(it, filters))),
                 in.booleanOr("orderly", false));
-    }
-
-    // ---- the journal's side
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "differentSubscriptions.json";
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true; // from heartbeats
-    }
-
-    @Override
-    public boolean isUnused() {
-        return rows.isEmpty();
-    }
-
-    @Override
-    public void apply(List<StateEntry> entries, long endOffset) {
-        for (StateEntry entry : entries) {
-            entry.applyTo(rows, value -> read(WireJson.object(value)));
-        }
-    }
-
-    @Override
-    public Consumer<JsonOut> snapshot() {
-        Map<String, Row> all = Map.copyOf(rows);
-        return out -> out.objectsByName("topics", all);
-    }
-
-    @Override
-    public void restore(JsonObject snapshot) {
-        Map<String, Row> read =
-                snapshot.objectOrEmpty("topics")
-                        .toMap(JsonValue::asString, it -> read(it.asObject()));
-        rows.clear();
-        rows.putAll(read);
     }
 }

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  *
  * <p>Errors: {@link RequestRefused} if a change can't be appended; it does not happen then.
  */
-public final class TopicConfigs implements StateTable {
+public final class TopicConfigs extends StateTable {
     private static final String NAME = "topics";
 
     private final ConcurrentHashMap<String, TopicConfig> topics = new ConcurrentHashMap<>();
@@ -55,6 +55,7 @@ public final class TopicConfigs implements StateTable {
     private volatile DataVersion version = DataVersion.NONE; // written after the topics
 
     private TopicConfigs(StateJournal journal, Clock clock) {
+        super(NAME, "topics.json", Trait.CAN_BE_REBUILT);
         this.journal = journal;
         this.clock = clock;
         this.graces =
@@ -304,21 +305,6 @@ public final class TopicConfigs implements StateTable {
     }
 
     // ---- the journal's side
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "topics.json";
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true;
-    }
 
     @Override
     public void loaded(boolean isComplete) {

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  *
  * <p>Threads: safe for any but the io threads; the dispatch thread removes the messages.
  */
-public final class TopicDeletions implements StateTable, TopicDependent {
+public final class TopicDeletions extends StateTable implements TopicDependent {
     private static final String NAME = "topic-deletions";
 
     private final StateJournal journal;
@@ -39,6 +39,7 @@ public final class TopicDeletions implements StateTable, TopicDependent {
     private final Map<String, Long> pending = new ConcurrentHashMap<>();
 
     private TopicDeletions(StateJournal journal, TopicConfigs topics, MessageStore store) {
+        super(NAME, "topicDeletions.json", Trait.CAN_BE_REBUILT);
         this.journal = journal;
         this.topics = topics;
         this.store = store;
@@ -143,21 +144,6 @@ public final class TopicDeletions implements StateTable, TopicDependent {
     }
 
     // ---- the journal's side
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "topicDeletions.json";
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true;
-    }
 
     @Override
     public void apply(List<StateEntry> entries, long endOffset) {

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  *
  * <p>Threads: changed under the lock of the journal, read by any.
  */
-public final class SettingsTable implements StateTable {
+public final class SettingsTable extends StateTable {
     public static final String FILE_NAME = "settings.json";
     private static final String ROWS = "settings";
 
@@ -49,6 +49,10 @@ public final class SettingsTable implements StateTable {
 
     private volatile Map<String, Row> rows = Map.of(); // replaced as a whole
 
+    public SettingsTable() {
+        super(ROWS, FILE_NAME);
+    }
+
     /** The rows in a file of this table, by {@link #keyOf}. */
     public static Map<String, Row> read(JsonObject file) {
         return file.requireObject(ROWS)
@@ -71,16 +75,6 @@ public final class SettingsTable implements StateTable {
     StateEntry entry(String key, Optional<String> value, boolean keepsLonger) {
         long changes = rows.containsKey(key) ? rows.get(key).changes() : 0;
         return new StateEntry(name(), key, new Row(value, changes + 1, keepsLonger).toJson());
-    }
-
-    @Override
-    public String name() {
-        return ROWS;
-    }
-
-    @Override
-    public String fileName() {
-        return FILE_NAME;
     }
 
     @Override

@@ -26,12 +26,16 @@ import java.util.stream.Stream;
  *
  * <p>Threads: changed under the lock of the journal; any thread reads.
  */
-public final class JobTable implements StateTable {
+public final class JobTable extends StateTable {
     private static final String NAME = "copyJobs";
     private static final String SPEC = "spec/";
     private static final String PROGRESS = "progress/";
 
     private volatile Map<String, Job> jobs = new ConcurrentSkipListMap<>();
+
+    public JobTable() {
+        super(NAME, "copyJobs.json");
+    }
 
     Optional<Job> find(String name) {
         return Optional.ofNullable(jobs.get(name));
@@ -129,16 +133,6 @@ public final class JobTable implements StateTable {
 
     private static boolean isOfMove(CopyOrder order) {
         return order.name().startsWith(CopyOrder.MOVE_PREFIX);
-    }
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "copyJobs.json";
     }
 
     @Override

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threads: changed under the lock of the journal; any thread reads.
  */
-public final class LetterTable implements StateTable {
+public final class LetterTable extends StateTable {
     private static final Logger log = LoggerFactory.getLogger(LetterTable.class);
 
     /** Ranges of one group, and of all. */
@@ -66,6 +66,7 @@ public final class LetterTable implements StateTable {
     private volatile long lastRedrive;
 
     public LetterTable(StateJournal journal, MessageStore store, TopicConfigs topics, Clock clock) {
+        super(NAME, "deadLetters.json", Trait.CAN_BE_REBUILT);
         this.overflows = new LogThrottle(Duration.ofMinutes(1), clock);
         this.journal = journal;
         this.store = store;
@@ -147,21 +148,6 @@ public final class LetterTable implements StateTable {
     }
 
     // ---- the journal's side
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "deadLetters.json";
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true;
-    }
 
     @Override
     public boolean isUnused() {

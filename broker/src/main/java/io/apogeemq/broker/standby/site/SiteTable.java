@@ -10,10 +10,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The latest switch of the sites. Threads: changed under the lock of the journal, read by any. */
-final class SiteTable implements StateTable {
+final class SiteTable extends StateTable {
     private static final String KEY = "lastSwitch";
 
     private volatile SiteSwitch last = SiteSwitch.NONE;
+
+    SiteTable() {
+        super("sites", "sites.json");
+    }
 
     SiteSwitch last() {
         return last;
@@ -25,16 +29,6 @@ final class SiteTable implements StateTable {
 
     void set(SiteSwitch next) {
         last = next;
-    }
-
-    @Override
-    public String name() {
-        return "sites";
-    }
-
-    @Override
-    public String fileName() {
-        return "sites.json";
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  *
  * <p>Threads: changed under the lock of the journal, read by any.
  */
-final class StandbyTable implements StateTable {
+final class StandbyTable extends StateTable {
     private static final String KEY = "standby";
     private static final Row NONE = new Row(-1, false, List.of(), "");
 
@@ -36,22 +36,16 @@ final class StandbyTable implements StateTable {
 
     private volatile Row row = NONE;
 
+    StandbyTable() {
+        super("standby", "standby.json", Trait.CAN_BE_REBUILT); // when the standby connects
+    }
+
     Row row() {
         return row;
     }
 
     List<StateEntry> changeTo(Row next) {
         return next.equals(row) ? List.of() : List.of(new StateEntry(name(), KEY, next.toJson()));
-    }
-
-    @Override
-    public String name() {
-        return "standby";
-    }
-
-    @Override
-    public String fileName() {
-        return "standby.json";
     }
 
     @Override
@@ -68,11 +62,6 @@ final class StandbyTable implements StateTable {
     @Override
     public void restore(JsonObject snapshot) {
         row = snapshot.requireObject(KEY).as(Row.class);
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true; // when the standby connects
     }
 
     @Override

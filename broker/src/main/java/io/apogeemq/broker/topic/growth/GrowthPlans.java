@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  *
  * <p>Threads: any thread reads the plans. All else is under the lock of the journal.
  */
-final class GrowthPlans implements StateTable, TopicDependent {
+final class GrowthPlans extends StateTable implements TopicDependent {
     private static final String NAME = "growth-plans";
     private static final int MAX_ENDED = 1000;
 
@@ -44,6 +44,7 @@ final class GrowthPlans implements StateTable, TopicDependent {
     private final String brokerName;
 
     GrowthPlans(TopicConfigs topics, LiveConfig live, String brokerName) {
+        super(NAME, "growthPlans.json", Trait.CAN_BE_REBUILT);
         this.topics = topics;
         this.live = live;
         this.brokerName = brokerName;
@@ -145,21 +146,6 @@ final class GrowthPlans implements StateTable, TopicDependent {
     }
 
     // ---- the journal's side
-
-    @Override
-    public String name() {
-        return NAME;
-    }
-
-    @Override
-    public String fileName() {
-        return "growthPlans.json";
-    }
-
-    @Override
-    public boolean canBeRebuilt() {
-        return true;
-    }
 
     @Override
     public void apply(List<StateEntry> entries, long endOffset) {
