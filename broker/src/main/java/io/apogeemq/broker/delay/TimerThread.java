@@ -136,10 +136,7 @@ public final class TimerThread implements AutoCloseable {
             } catch (Exception | VirtualMachineError e) { // the boundary: the others must go on
                 wait = RETRY_MILLIS;
                 failing.failed(name, e);
-                long suppressed = failures.pass();
-                if (suppressed != LogThrottle.SUPPRESSED) {
-                    log.warn("will retry task={} suppressed={}", name, suppressed, e);
-                }
+                failures.warn(log, "will retry task={}", name, e);
             }
             if (wait != TimedWork.UNTIL_WOKEN) {
                 long at = sinceStart() + TimeUnit.MILLISECONDS.toNanos(wait);

@@ -215,18 +215,15 @@ public final class ConsumerGroups {
         if (who.isEmpty() || group.isBroadcasting()) {
             return;
         }
-        long suppressed = disagreements.pass();
-        if (suppressed != LogThrottle.SUPPRESSED) {
-            log.warn(
-                    "members of one group have different subscriptions: messages that reach a member"
-                            + " which does not want them wait until all agree, or else become dead letters; if"
-                            + " their topics overlap in part, some queues are not read; finish the deployment,"
-                            + " or give each application its own group group={}"
-                            + " members={} suppressed={}",
-                    group.name(),
-                    who,
-                    suppressed);
-        }
+        disagreements.warn(
+                log,
+                "members of one group have different subscriptions: messages that reach a member"
+                        + " which does not want them wait until all agree, or else become dead letters; if"
+                        + " their topics overlap in part, some queues are not read; finish the deployment,"
+                        + " or give each application its own group group={}"
+                        + " members={}",
+                group.name(),
+                who);
     }
 
     /** Removes a client from one group; it stays connected. */

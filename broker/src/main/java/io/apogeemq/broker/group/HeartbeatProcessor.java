@@ -217,18 +217,14 @@ public final class HeartbeatProcessor {
             try {
                 filters.filter(subscription.expressionType(), subscription.subString());
             } catch (RequestRefused e) {
-                long suppressed = invalidFilters.pass();
-                if (suppressed != LogThrottle.SUPPRESSED) {
-                    log.warn(
-                            "subscription is invalid, the client gets no messages of the topic until it"
-                                    + " is corrected group={} clientId={} topic={} reason={}"
-                                    + " suppressed={}",
-                            consumer.groupName(),
-                            client.clientId(),
-                            subscription.topic(),
-                            e.getMessage(),
-                            suppressed);
-                }
+                invalidFilters.warn(
+                        log,
+                        "subscription is invalid, the client gets no messages of the topic until it"
+                                + " is corrected group={} clientId={} topic={} reason={}",
+                        consumer.groupName(),
+                        client.clientId(),
+                        subscription.topic(),
+                        e.getMessage());
             }
         }
     }

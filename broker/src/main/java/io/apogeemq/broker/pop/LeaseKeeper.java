@@ -177,13 +177,7 @@ final class LeaseKeeper implements AutoCloseable {
             }
         } catch (RuntimeException e) { // the next turn tries again
             store.failingTasks().failed(TASK, e);
-            long suppressed = failures.pass();
-            if (suppressed != LogThrottle.SUPPRESSED) {
-                log.warn(
-                        "leases can't be ended or recorded, will retry suppressed={}",
-                        suppressed,
-                        e);
-            }
+            failures.warn(log, "leases can't be ended or recorded, will retry", e);
         }
         long due = popped.allLeases() > 0 ? expiryDueNanos : recordDueNanos;
         return Math.max(0, due - clock.nanoTime());

@@ -319,14 +319,11 @@ final class Redelivery {
     }
 
     private void warn(PopTopic popped, String why) {
-        long suppressed = failures.pass();
-        if (suppressed != LogThrottle.SUPPRESSED) {
-            log.warn(
-                    "a popped message can't be copied for its retry, and comes again from its queue group={} topic={} why={} suppressed={}",
-                    popped.group(),
-                    popped.topic(),
-                    why,
-                    suppressed);
-        }
+        failures.warn(
+                log,
+                "a popped message can't be copied for its retry, and comes again from its queue group={} topic={} why={}",
+                popped.group(),
+                popped.topic(),
+                why);
     }
 }

@@ -88,10 +88,7 @@ final class StateThread implements AutoCloseable {
     }
 
     private void warn(RuntimeException e) {
-        long suppressed = failures.pass();
-        if (suppressed != LogThrottle.SUPPRESSED) {
-            log.warn("tables can't be saved, will retry suppressed={}", suppressed, e);
-        }
+        failures.warn(log, "tables can't be saved, will retry", e);
     }
 
     /** Writes all files, so that a broker without the journal could go on. Call when nothing changes tables any more. */

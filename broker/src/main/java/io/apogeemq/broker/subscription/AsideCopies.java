@@ -88,15 +88,12 @@ final class AsideCopies {
             return false;
         }
         core.stats().counters().gaveUp(pile.group(), origin);
-        long suppressed = warnings.pass();
-        if (suppressed != LogThrottle.SUPPRESSED) {
-            log.warn(
-                    "a message has become a dead letter because the members of its group have different subscriptions;"
-                            + " give all the same, then redrive it group={} topic={} suppressed={}",
-                    pile.group(),
-                    origin,
-                    suppressed);
-        }
+        warnings.warn(
+                log,
+                "a message has become a dead letter because the members of its group have different subscriptions;"
+                        + " give all the same, then redrive it group={} topic={}",
+                pile.group(),
+                origin);
         return true;
     }
 

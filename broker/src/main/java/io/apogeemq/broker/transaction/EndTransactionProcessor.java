@@ -274,16 +274,14 @@ public final class EndTransactionProcessor implements RequestProcessor {
     }
 
     private void refuse(EndTransactionRequestHeader header, Reply reply, RequestRefused refusal) {
-        long suppressed = refusals.pass(); // most clients don't read the answer
-        if (suppressed != LogThrottle.SUPPRESSED) {
-            log.warn(
-                    "end of a transaction refused group={} msgId={} peer={} why={} suppressed={}",
-                    header.producerGroup(),
-                    header.msgId(),
-                    reply.connection().remoteAddress(),
-                    refusal.getMessage(),
-                    suppressed);
-        }
+        // most clients don't read the answer
+        refusals.warn(
+                log,
+                "end of a transaction refused group={} msgId={} peer={} why={}",
+                header.producerGroup(),
+                header.msgId(),
+                reply.connection().remoteAddress(),
+                refusal.getMessage());
         reply.fail(refusal);
     }
 }

@@ -190,15 +190,11 @@ final class TransactionChecker implements TimedWork {
             return false; // its producer was faster
         }
         if (!receipt.isStored()) {
-            long suppressed = refusals.pass();
-            if (suppressed != LogThrottle.SUPPRESSED) {
-                log.warn(
-                        "an old half message could not be copied, will retry topic={} why={}"
-                                + " suppressed={}",
-                        copy.topic(),
-                        receipt.detail(),
-                        suppressed);
-            }
+            refusals.warn(
+                    log,
+                    "an old half message could not be copied, will retry topic={} why={}",
+                    copy.topic(),
+                    receipt.detail());
         }
         bytes += half.record().recordBytes();
         return receipt.isStored();

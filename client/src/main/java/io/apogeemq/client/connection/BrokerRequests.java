@@ -107,17 +107,13 @@ final class BrokerRequests {
                             reply.connection());
             return;
         }
-        long left = unanswered.pass();
-        if (left != LogThrottle.SUPPRESSED) {
-            log.warn(
-                    "a broker asks about a transaction, but this producer can't answer; use the group"
-                            + " for transactional producers only group={} topic={} messageId={}"
-                            + " suppressed={}",
-                    group,
-                    half.topic(),
-                    half.msgId(),
-                    left);
-        }
+        unanswered.warn(
+                log,
+                "a broker asks about a transaction, but this producer can't answer; use the group"
+                        + " for transactional producers only group={} topic={} messageId={}",
+                group,
+                half.topic(),
+                half.msgId());
     }
 
     private static String notHere(String group) {

@@ -298,15 +298,12 @@ public final class LiteSubscriptions {
 
     private Throwable failed(String master, Throwable failure) {
         doubt(master);
-        long suppressed = warnings.pass();
-        if (suppressed != LogThrottle.SUPPRESSED) {
-            log.warn(
-                    "a master did not take the subscriptions to lite topics group={} master={} reason={} suppressed={}",
-                    member.settings().group(),
-                    master,
-                    failure.getMessage(),
-                    suppressed);
-        }
+        warnings.warn(
+                log,
+                "a master did not take the subscriptions to lite topics group={} master={} reason={}",
+                member.settings().group(),
+                master,
+                failure.getMessage());
         return failure;
     }
 

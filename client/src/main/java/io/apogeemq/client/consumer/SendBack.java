@@ -115,18 +115,15 @@ final class SendBack {
                 queue.messages().finish(List.of(message));
                 return true;
             }
-            long left = failures.pass();
-            if (left != LogThrottle.SUPPRESSED) {
-                log.warn(
-                        "failed message can't be sent back, it is delivered again from here group={}"
-                                + " queue={} queueOffset={} msgId={} reason={} suppressed={}",
-                        group,
-                        queue.queue(),
-                        message.queueOffset(),
-                        message.msgId(),
-                        failure.getMessage(),
-                        left);
-            }
+            failures.warn(
+                    log,
+                    "failed message can't be sent back, it is delivered again from here group={}"
+                            + " queue={} queueOffset={} msgId={} reason={}",
+                    group,
+                    queue.queue(),
+                    message.queueOffset(),
+                    message.msgId(),
+                    failure.getMessage());
             return false;
         } finally {
             free.release();

@@ -2,17 +2,13 @@ package io.apogeemq.common.concurrent;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
 
 /**
  * Lets one log line through per interval and counts the rest, for lines that a peer can trigger at
  * will.
  *
- * <pre>
- * long left = throttle.pass();
- * if (left != LogThrottle.SUPPRESSED) {
- *     log.warn("... suppressed={}", left);
- * }
- * </pre>
+ * <p>{@link #warn} allocates its arguments even for a suppressed line. On the path of a message, ask {@link #pass}.
  *
  * <p>Threads: safe for any thread.
  */
@@ -29,6 +25,14 @@ public final class LogThrottle {
         this.clock = clock;
         this.intervalNanos = interval.toNanos();
         this.nextNanos = new AtomicLong(clock.nanoTime());
+    }
+
+    /** Logs the line with {@code suppressed=N} at its end, or counts it. The last argument may be an exception. */
+    public void warn(Logger log, String format, Object... arguments) {
+        long count = pass();
+        if (count != SUPPRESSED) {
+            log.warn(format + " suppressed=" + count, arguments);
+        }
     }
 
     /** Number of lines suppressed since the last one, or {@link #SUPPRESSED} if this one is. */

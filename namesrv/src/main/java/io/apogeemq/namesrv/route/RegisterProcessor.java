@@ -292,18 +292,14 @@ public final class RegisterProcessor {
                     holder);
             return;
         }
-        long suppressed = warnings.pass();
-        if (suppressed == LogThrottle.SUPPRESSED) {
-            return;
-        }
-        log.warn(
+        warnings.warn(
+                log,
                 "two brokers with the same identity: stop one of them, or give it another brokerName,"
-                        + " brokerId or address broker={} id={} rejected={} registered={} suppressed={}",
+                        + " brokerId or address broker={} id={} rejected={} registered={}",
                 broker.brokerName(),
                 broker.brokerId(),
                 broker.address().address(),
-                holder,
-                suppressed);
+                holder);
     }
 
     private RemotingCommand answer(RegistrationOutcome.Accepted accepted) {

@@ -119,15 +119,12 @@ public final class Balancers {
 
     void refuse(Channel channel, String reason) {
         onRefusal.accept(channel.remoteAddress(), reason);
-        long suppressed = refusals.pass();
-        if (suppressed != LogThrottle.SUPPRESSED) {
-            log.warn(
-                    "refused a connection: {} peer={} local={} suppressed={}",
-                    reason,
-                    channel.remoteAddress(),
-                    channel.localAddress(),
-                    suppressed);
-        }
+        refusals.warn(
+                log,
+                "refused a connection: {} peer={} local={}",
+                reason,
+                channel.remoteAddress(),
+                channel.localAddress());
         channel.close();
     }
 }

@@ -119,15 +119,12 @@ final class KeptSendBacks {
             return;
         }
         plan(sendBack, 1);
-        long suppressed = warnings.pass();
-        if (suppressed != LogThrottle.SUPPRESSED) {
-            log.warn(
-                    "a failed message can't be taken back; trying again for an hour, unless this broker stops"
-                            + " group={} reason={} suppressed={}",
-                    sendBack.key.group,
-                    reason,
-                    suppressed);
-        }
+        warnings.warn(
+                log,
+                "a failed message can't be taken back; trying again for an hour, unless this broker stops"
+                        + " group={} reason={}",
+                sendBack.key.group,
+                reason);
     }
 
     private void plan(SendBack sendBack, int attempt) {

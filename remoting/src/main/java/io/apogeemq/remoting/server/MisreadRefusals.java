@@ -61,16 +61,14 @@ final class MisreadRefusals {
     }
 
     private void warnIfRefused(String group, Reply reply, RemotingCommand answer) {
-        long suppressed =
-                answer.code() == ResponseCode.SUCCESS ? LogThrottle.SUPPRESSED : warnings.pass();
-        if (suppressed != LogThrottle.SUPPRESSED) {
-            log.warn(
+        if (answer.code() != ResponseCode.SUCCESS) {
+            warnings.warn(
+                    log,
                     "a failed message can't be taken back; its consumer gets no answer, so that it keeps the message"
-                            + " group={} peer={} reason={} suppressed={}",
+                            + " group={} peer={} reason={}",
                     group,
                     reply.connection().remoteAddress(),
-                    answer.remark(),
-                    suppressed);
+                    answer.remark());
         }
     }
 

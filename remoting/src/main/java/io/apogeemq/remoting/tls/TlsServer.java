@@ -190,15 +190,12 @@ public final class TlsServer implements AutoCloseable {
     /** Logs why a peer was not accepted, unless another was logged just now. */
     void refused(Channel channel, String reason) {
         onRefusal.accept(Balancers.clientOf(channel), reason);
-        long suppressed = failures.pass();
-        if (suppressed != LogThrottle.SUPPRESSED) {
-            log.warn(
-                    "refused a connection: {} peer={} local={} suppressed={}",
-                    reason,
-                    Balancers.clientOf(channel),
-                    channel.localAddress(),
-                    suppressed);
-        }
+        failures.warn(
+                log,
+                "refused a connection: {} peer={} local={}",
+                reason,
+                Balancers.clientOf(channel),
+                channel.localAddress());
     }
 
     @Override

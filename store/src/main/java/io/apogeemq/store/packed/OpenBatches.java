@@ -47,15 +47,12 @@ public final class OpenBatches {
             return find(scanner.physicalOffset())
                     .or(() -> Optional.of(keep(new OpenBatch(record, scanner))));
         } catch (RecordFormatException e) {
-            long suppressed = warnings.pass();
-            if (suppressed != LogThrottle.SUPPRESSED) {
-                log.warn(
-                        "a batch can't be unpacked, readers get it as one message topic={} physicalOffset={} cause={} suppressed={}",
-                        scanner.topic(),
-                        scanner.physicalOffset(),
-                        e.getMessage(),
-                        suppressed);
-            }
+            warnings.warn(
+                    log,
+                    "a batch can't be unpacked, readers get it as one message topic={} physicalOffset={} cause={}",
+                    scanner.topic(),
+                    scanner.physicalOffset(),
+                    e.getMessage());
             return Optional.empty();
         }
     }

@@ -98,15 +98,12 @@ public final class GrpcPort implements AutoCloseable {
         countClosed();
         if (!hasRoom) {
             loops.watch().refusals().countSurplusConnection(Balancers.clientOf(accepted));
-        }
-        long suppressed = hasRoom ? LogThrottle.SUPPRESSED : rejections.pass();
-        if (suppressed != LogThrottle.SUPPRESSED) {
-            log.warn(
+            rejections.warn(
+                    log,
                     "connection limit reached, rejecting gRPC connections; raise -Xmx and ulimit -n for more"
-                            + " peer={} limit={} suppressed={}",
+                            + " peer={} limit={}",
                     Balancers.clientOf(accepted),
-                    maxOfProcess,
-                    suppressed);
+                    maxOfProcess);
         }
         return false;
     }

@@ -246,18 +246,15 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
     @Override
     public boolean tell(TelemetryCommand command) {
         if (client.sdk().rejects(command)) { // it would end the stream, and the commands behind it
-            long suppressed = TOO_LARGE.pass();
-            if (suppressed != LogThrottle.SUPPRESSED) {
-                log.warn(
-                        "a client can't be asked about a transaction, because its SDK takes 4 MiB and"
-                                + " the message is larger clientId={} msgId={} suppressed={}",
-                        client.id(),
-                        command.getRecoverOrphanedTransactionCommand()
-                                .getMessage()
-                                .getSystemProperties()
-                                .getMessageId(),
-                        suppressed);
-            }
+            TOO_LARGE.warn(
+                    log,
+                    "a client can't be asked about a transaction, because its SDK takes 4 MiB and"
+                            + " the message is larger clientId={} msgId={}",
+                    client.id(),
+                    command.getRecoverOrphanedTransactionCommand()
+                            .getMessage()
+                            .getSystemProperties()
+                            .getMessageId());
             return false;
         }
         boolean isReady = out.isReady();

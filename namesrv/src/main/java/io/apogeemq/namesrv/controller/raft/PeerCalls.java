@@ -110,13 +110,8 @@ final class PeerCalls {
             if (e.getCause() instanceof UncheckedIOException refused) {
                 throw refused.getCause();
             }
-            long suppressed = unreachable.pass();
-            if (suppressed != LogThrottle.SUPPRESSED) {
-                log.warn(
-                        "another controller does not answer: {} suppressed={}",
-                        e.getCause().getMessage(),
-                        suppressed);
-            }
+            unreachable.warn(
+                    log, "another controller does not answer: {}", e.getCause().getMessage());
             throw new IOException(e.getCause().getMessage(), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
