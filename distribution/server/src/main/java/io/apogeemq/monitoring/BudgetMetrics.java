@@ -4,16 +4,13 @@ import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.budget.MemoryBudget;
 import io.apogeemq.common.budget.Refusal;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricMetadata;
+import io.apogeemq.namesrv.metrics.Families;
+import io.apogeemq.namesrv.metrics.Families.Sample;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** What peers make this process keep, and which limits they have met. */
@@ -23,51 +20,39 @@ record BudgetMetrics(MemoryBudget budget) implements MetricSource {
 
     @Override
     public void collect(Consumer<MetricSnapshot> out) {
-        List<GaugeDataPointSnapshot> limits = new ArrayList<>();
-        List<GaugeDataPointSnapshot> held = new ArrayList<>();
-        List<GaugeDataPointSnapshot> owned = new ArrayList<>();
+        List<Sample> limits = new ArrayList<>();
+        List<Sample> held = new ArrayList<>();
+        List<Sample> owned = new ArrayList<>();
         List<Account> users = budget.users();
         for (Holding holding : Holding.values()) {
-            Labels kind = Labels.of("holding", holding.label());
-            limits.add(point(budget.limit(holding), kind));
-            held.add(point(budget.all().bytes(holding), kind));
+            Map<String, String> kind = Map.of("holding", holding.label());
+            limits.add(new Sample(kind, budget.limit(holding)));
+            held.add(new Sample(kind, budget.all().bytes(holding)));
             for (Account user : users) {
                 if (user.bytes(holding) > budget.limit(holding) / LISTED_PART) {
-                    owned.add(point(user.bytes(holding), kind.add("owner", user.owner())));
+                    var labels = Map.of("holding", holding.label(), "owner", user.owner());
+                    owned.add(new Sample(labels, user.bytes(holding)));
                 }
             }
         }
-        out.accept(gauge("limit", "The server's limit for one kind of holding.", limits));
-        out.accept(gauge("held", "What all peers hold of that kind.", held));
-        out.accept(
-                gauge(
-                        "owner",
-                        "What a user or an address holds, from 1 % of the limit on.",
-                        owned));
-        List<CounterDataPointSnapshot> refused = new ArrayList<>();
-        budget.refusals()
-                .forEach(
-                        (it, count) ->
-                                refused.add(
-                                        new CounterDataPointSnapshot(
-                                                (double) count, labels(it), null, 0)));
-        var name = new MetricMetadata("apogee_memory_refusals", "Times that a limit was met.");
-        out.accept(new CounterSnapshot(name, refused));
+        Families families = new Families(out);
+        families.gauge(
+                "apogee_memory_limit_bytes", "The server's limit for one kind of holding.", limits);
+        families.gauge("apogee_memory_held_bytes", "What all peers hold of that kind.", held);
+        families.gauge(
+                "apogee_memory_owner_bytes",
+                "What a user or an address holds, from 1 % of the limit on.",
+                owned);
+        List<Sample> refused = new ArrayList<>();
+        budget.refusals().forEach((it, count) -> refused.add(new Sample(labels(it), count)));
+        families.counter("apogee_memory_refusals", "Times that a limit was met.", refused);
     }
 
-    private static Labels labels(Refusal refusal) {
-        return Labels.of("holding", refusal.holding().label(), "owner", refusal.owner())
-                .add("limit", refusal.limit().name().toLowerCase(Locale.ROOT))
-                .add("of_all_kinds", String.valueOf(refusal.isOfPool()));
-    }
-
-    private static GaugeDataPointSnapshot point(long bytes, Labels labels) {
-        return new GaugeDataPointSnapshot((double) bytes, labels, null);
-    }
-
-    private static GaugeSnapshot gauge(
-            String name, String help, List<GaugeDataPointSnapshot> points) {
-        return new GaugeSnapshot(
-                new MetricMetadata("apogee_memory_" + name + "_bytes", help), points);
+    private static Map<String, String> labels(Refusal refusal) {
+        return Map.of(
+                "holding", refusal.holding().label(),
+                "owner", refusal.owner(),
+                "limit", refusal.limit().name().toLowerCase(Locale.ROOT),
+                "of_all_kinds", String.valueOf(refusal.isOfPool()));
     }
 }

@@ -1,9 +1,8 @@
 package io.apogeemq.monitoring;
 
+import io.apogeemq.namesrv.metrics.Families;
 import io.apogeemq.remoting.protocol.inspect.Refused;
 import io.apogeemq.remoting.vitals.ProcessWatch;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.function.Consumer;
 
@@ -15,28 +14,18 @@ record VitalsMetrics(ProcessWatch process) implements MetricSource {
                 process.refusals().all().stream()
                         .filter(it -> it.isAlarming(Refused.PATIENCE))
                         .count();
-        out.accept(
-                gauge(
-                        "apogee_refusal_alarms",
-                        "Kinds of requests or connections that keep being refused.",
-                        refusing));
-        out.accept(
-                gauge(
-                        "apogee_process_failing_tasks",
-                        "Pools and tasks outside a store that keep failing.",
-                        process.lastingProblems().size()));
-        out.accept(
-                gauge(
-                        "apogee_restart_problems",
-                        "Settings and files that the next start could not use.",
-                        process.rehearsal().run().problems().size()));
-    }
-
-    private static GaugeSnapshot gauge(String name, String help, long value) {
-        return GaugeSnapshot.builder()
-                .name(name)
-                .help(help)
-                .dataPoint(GaugeDataPointSnapshot.builder().value((double) value).build())
-                .build();
+        Families families = new Families(out);
+        families.gauge(
+                "apogee_refusal_alarms",
+                "Kinds of requests or connections that keep being refused.",
+                refusing);
+        families.gauge(
+                "apogee_process_failing_tasks",
+                "Pools and tasks outside a store that keep failing.",
+                process.lastingProblems().size());
+        families.gauge(
+                "apogee_restart_problems",
+                "Settings and files that the next start could not use.",
+                process.rehearsal().run().problems().size());
     }
 }

@@ -1,11 +1,10 @@
 package io.apogeemq.server;
 
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.Labels;
+import io.apogeemq.namesrv.metrics.Families;
+import io.apogeemq.namesrv.metrics.Families.Sample;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -18,31 +17,13 @@ public final class GrpcMetrics {
             long bytes,
             Map<String, Long> refusedCalls,
             Consumer<MetricSnapshot> out) {
-        out.accept(gauge("apogee_grpc_connections", "Open gRPC connections.", connections));
-        out.accept(
-                gauge(
-                        "apogee_grpc_memory_bytes",
-                        "Memory that gRPC calls and clients take.",
-                        bytes));
-        CounterSnapshot.Builder refused =
-                CounterSnapshot.builder()
-                        .name("apogee_grpc_refused")
-                        .help("gRPC calls that were refused as a whole.");
-        refusedCalls.forEach(
-                (code, calls) ->
-                        refused.dataPoint(
-                                CounterDataPointSnapshot.builder()
-                                        .labels(Labels.of("code", code))
-                                        .value(calls.doubleValue())
-                                        .build()));
-        out.accept(refused.build());
-    }
-
-    private static MetricSnapshot gauge(String name, String help, long value) {
-        return GaugeSnapshot.builder()
-                .name(name)
-                .help(help)
-                .dataPoint(GaugeDataPointSnapshot.builder().value((double) value).build())
-                .build();
+        Families families = new Families(out);
+        families.gauge("apogee_grpc_connections", "Open gRPC connections.", connections);
+        families.gauge(
+                "apogee_grpc_memory_bytes", "Memory that gRPC calls and clients take.", bytes);
+        List<Sample> refused = new ArrayList<>();
+        refusedCalls.forEach((code, calls) -> refused.add(new Sample(Map.of("code", code), calls)));
+        families.counter(
+                "apogee_grpc_refused", "gRPC calls that were refused as a whole.", refused);
     }
 }

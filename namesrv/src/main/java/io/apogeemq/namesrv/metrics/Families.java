@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Passes on metric families, with the labels of their server. Confined to one scrape. */
-final class Families {
+public final class Families {
     /** Those bounds of RocketMQ's controller that {@code RequestTimes} has, too. */
     private static final long[] BOUND_MICROS = {
         100,
@@ -42,10 +42,15 @@ final class Families {
     private final Consumer<MetricSnapshot> out;
 
     /** One value, and the labels that tell it from others of its family. */
-    record Sample(Map<String, String> labels, double value) {}
+    public record Sample(Map<String, String> labels, double value) {}
+
+    /** For the metrics of a process, which have no common labels. */
+    public Families(Consumer<MetricSnapshot> out) {
+        this(Map.of(), Map.of(), out);
+    }
 
     /** The labels of the server take precedence over those of the operator. */
-    Families(
+    public Families(
             Map<String, String> ofOperator,
             Map<String, String> ofServer,
             Consumer<MetricSnapshot> out) {
@@ -54,11 +59,11 @@ final class Families {
         this.out = out;
     }
 
-    void gauge(String name, String help, double value) {
+    public void gauge(String name, String help, double value) {
         gauge(name, help, List.of(new Sample(Map.of(), value)));
     }
 
-    void gauge(String name, String help, List<Sample> samples) {
+    public void gauge(String name, String help, List<Sample> samples) {
         List<GaugeDataPointSnapshot> points = new ArrayList<>();
         for (Sample sample : samples) {
             points.add(new GaugeDataPointSnapshot(sample.value(), labels(sample.labels()), null));
@@ -67,7 +72,7 @@ final class Families {
     }
 
     /** The exposition appends {@code _total} to the name. */
-    void counter(String name, String help, List<Sample> samples) {
+    public void counter(String name, String help, List<Sample> samples) {
         List<CounterDataPointSnapshot> points = new ArrayList<>();
         for (Sample sample : samples) {
             points.add(

@@ -3,7 +3,7 @@
  * measured when they are asked for.
  *
  * <p>Doors: {@link io.apogeemq.namesrv.metrics.NamesrvMetrics} and {@link
- * io.apogeemq.namesrv.metrics.ControllerMetrics}.
+ * io.apogeemq.namesrv.metrics.ControllerMetrics}. The metrics of a process use {@link io.apogeemq.namesrv.metrics.Families}.
  *
  * <p>Threads: that of a scrape.
  */
