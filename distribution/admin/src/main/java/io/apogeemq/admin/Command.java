@@ -2,8 +2,6 @@ package io.apogeemq.admin;
 
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.commons.cli.Option;
-import org.apache.commons.cli.OptionGroup;
 import org.apache.commons.cli.Options;
 
 /**
@@ -39,62 +37,14 @@ public record Command(
         return new Builder(subject, name);
     }
 
-    /** Collects the options and examples of a command. {@link OptionTexts} has the kinds of options. */
-    public static final class Builder {
+    /** A command that lacks its action. */
+    public static final class Builder extends CommandSyntax<Builder> {
         private final Subject subject;
         private final String name;
-        private final Options options = new Options();
-        private String purpose;
-        private List<String> examples = List.of();
 
         private Builder(Subject subject, String name) {
             this.subject = subject;
             this.name = name;
-        }
-
-        public Builder purpose(String text) {
-            purpose = text;
-            return this;
-        }
-
-        public Builder required(String shortName, String longName, String meaning) {
-            return with(OptionTexts.required(shortName, longName, meaning));
-        }
-
-        public Builder value(String shortName, String longName, String meaning) {
-            return with(OptionTexts.value(shortName, longName, meaning));
-        }
-
-        public Builder value(String longName, String meaning) {
-            return with(OptionTexts.value(longName, meaning));
-        }
-
-        public Builder repeatable(String longName, String meaning) {
-            return with(OptionTexts.repeatable(OptionTexts.value(longName, meaning)));
-        }
-
-        public Builder flag(String shortName, String longName, String meaning) {
-            return with(OptionTexts.flag(shortName, longName, meaning));
-        }
-
-        public Builder with(Option option) {
-            options.addOption(option);
-            return this;
-        }
-
-        public Builder with(OptionGroup alternatives) {
-            options.addOptionGroup(alternatives);
-            return this;
-        }
-
-        public Builder with(Options shared) {
-            options.addOptions(shared);
-            return this;
-        }
-
-        public Builder examples(String... arguments) {
-            examples = List.of(arguments);
-            return this;
         }
 
         /** Ends the command with its action. */

@@ -2,7 +2,6 @@ package io.apogeemq.admin.store;
 
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.CommandFailed;
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.adopt.Adoption;
 import io.apogeemq.broker.BrokerConfig;
@@ -19,30 +18,20 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.commons.cli.Options;
 
 /** The command line of an {@link Adoption}. Threads: the main thread. */
 final class AdoptStore {
     private AdoptStore() {}
 
     static StoreCommand command() {
-        return new StoreCommand(
-                "adopt",
-                "replace what Apache's broker keeps in RocksDB by files",
-                new Options()
-                        .addOption(OptionTexts.required("c", "configFile", "the broker's file"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "tables",
-                                        "folder of 'mqadmin exportMetadata --forStore' of this broker"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "discard",
-                                        "what may be lost: "
-                                                + String.join(",", Adoption.DISCARDABLE)))
-                        .addOption(OptionTexts.flag("d", "dry-run", "only check the store")),
-                List.of("adopt /home/rocketmq/store -c conf/broker.conf --tables export"),
-                AdoptStore::run);
+        return StoreCommand.named("adopt")
+                .purpose("replace what Apache's broker keeps in RocksDB by files")
+                .required("c", "configFile", "the broker's file")
+                .value("tables", "folder of 'mqadmin exportMetadata --forStore' of this broker")
+                .value("discard", "what may be lost: " + String.join(",", Adoption.DISCARDABLE))
+                .flag("d", "dry-run", "only check the store")
+                .examples("adopt /home/rocketmq/store -c conf/broker.conf --tables export")
+                .runs(AdoptStore::run);
     }
 
     private static int run(

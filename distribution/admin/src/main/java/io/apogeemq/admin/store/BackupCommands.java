@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import org.apache.commons.cli.Options;
 
 /** The commands that read a folder of {@code mqadmin backup}. Threads: the main thread. */
 final class BackupCommands {
@@ -22,51 +21,35 @@ final class BackupCommands {
     private BackupCommands() {}
 
     static StoreCommand restore() {
-        return new StoreCommand(
-                "restore",
-                "make a new store of a backup, also up to a point in time",
-                new Options()
-                        .addOption(
-                                OptionTexts.required(
-                                        "f", "from", "the folder with the broker's backups"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "b",
-                                        "backup",
-                                        "number of the backup (default: the newest)"))
-                        .addOption(OptionTexts.time("u", "until", "stored until then"))
-                        .addOption(StoreCall.logDirOption()),
-                List.of(
+        return StoreCommand.named("restore")
+                .purpose("make a new store of a backup, also up to a point in time")
+                .required("f", "from", "the folder with the broker's backups")
+                .value("b", "backup", "number of the backup (default: the newest)")
+                .with(OptionTexts.time("u", "until", "stored until then"))
+                .with(StoreCall.logDirOption())
+                .examples(
                         "restore /var/lib/apogeemq/store --from /mnt/backups/broker-a",
-                        "restore /mnt/copy/store --from /mnt/backups/broker-a --until 2026-01-31#14:05:00:000"),
-                BackupCommands::runRestore);
+                        "restore /mnt/copy/store --from /mnt/backups/broker-a --until 2026-01-31#14:05:00:000")
+                .runs(BackupCommands::runRestore);
     }
 
     static StoreCommand restoreNode() {
-        return new StoreCommand(
-                "restoreNode",
-                "restore all replica sets of the stopped node whose folder is DIR",
-                new Options()
-                        .addOption(
-                                OptionTexts.required(
-                                        "f", "from", "the folder of 'mqadmin backup -d'"))
-                        .addOption(OptionTexts.time("u", "until", "stored until then")),
-                List.of(
+        return StoreCommand.named("restoreNode")
+                .purpose("restore all replica sets of the stopped node whose folder is DIR")
+                .required("f", "from", "the folder of 'mqadmin backup -d'")
+                .with(OptionTexts.time("u", "until", "stored until then"))
+                .examples(
                         "restoreNode /var/lib/apogeemq/mq1 --from /mnt/backups",
-                        "restoreNode /var/lib/apogeemq/mq1 --from /mnt/backups --until 2026-01-31#14:05:00:000"),
-                BackupCommands::runRestoreNode);
+                        "restoreNode /var/lib/apogeemq/mq1 --from /mnt/backups --until 2026-01-31#14:05:00:000")
+                .runs(BackupCommands::runRestoreNode);
     }
 
     static StoreCommand list() {
-        return new StoreCommand(
-                "backups",
-                "list and check the backups in the folder DIR",
-                new Options()
-                        .addOption(
-                                OptionTexts.flag(
-                                        "v", "verify", "read every byte, not only the lengths")),
-                List.of("backups /mnt/backups/broker-a", "backups /mnt/backups/broker-a --verify"),
-                BackupCommands::runList);
+        return StoreCommand.named("backups")
+                .purpose("list and check the backups in the folder DIR")
+                .flag("v", "verify", "read every byte, not only the lengths")
+                .examples("backups /mnt/backups/broker-a", "backups /mnt/backups/broker-a --verify")
+                .runs(BackupCommands::runList);
     }
 
     private static int runRestore(

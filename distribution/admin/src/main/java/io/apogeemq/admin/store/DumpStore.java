@@ -7,7 +7,6 @@ import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.verify.SeenOffsets;
 import java.io.IOException;
 import java.util.List;
-import org.apache.commons.cli.Options;
 
 /** Prints the messages of the log, even if it is damaged. Threads: the main thread. */
 final class DumpStore {
@@ -16,27 +15,23 @@ final class DumpStore {
     private DumpStore() {}
 
     static StoreCommand command() {
-        return new StoreCommand(
-                NAME,
-                "print the messages of the log as JSON, one per line, even from a damaged store",
-                new Options()
-                        .addOption(OptionTexts.value("t", "topic", "only messages of this topic"))
-                        .addOption(OptionTexts.value("i", "queueId", "only messages of this queue"))
-                        .addOption(OptionTexts.time(null, "from", "stored at this time or later"))
-                        .addOption(OptionTexts.time(null, "to", "stored before this time"))
-                        .addOption(OptionTexts.value("limit", "maximum number of messages"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "body",
-                                        "auto: text if valid UTF-8, else base64; base64; none (default:"
-                                                + " auto)"))
-                        .addOptions(DumpArchive.options()),
-                false,
-                List.of(
+        return StoreCommand.named(NAME)
+                .purpose(
+                        "print the messages of the log as JSON, one per line, even from a damaged store")
+                .value("t", "topic", "only messages of this topic")
+                .value("i", "queueId", "only messages of this queue")
+                .with(OptionTexts.time(null, "from", "stored at this time or later"))
+                .with(OptionTexts.time(null, "to", "stored before this time"))
+                .value("limit", "maximum number of messages")
+                .value(
+                        "body",
+                        "auto: text if valid UTF-8, else base64; base64; none (default:" + " auto)")
+                .with(DumpArchive.options())
+                .examples(
                         "dump /var/lib/apogeemq/store --topic orders --limit 10",
                         "dump /mnt/backup/store --from 2026-01-31#00:00:00:000 > messages.jsonl",
-                        "dump --archive s3://bucket/mq --topic orders"),
-                DumpStore::run);
+                        "dump --archive s3://bucket/mq --topic orders")
+                .readsStore(DumpStore::run);
     }
 
     private static int run(StoreCall call) throws IOException {

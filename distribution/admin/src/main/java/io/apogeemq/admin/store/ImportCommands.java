@@ -14,64 +14,45 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.commons.cli.Option;
-import org.apache.commons.cli.Options;
 
 /** The commands that read the store of a DLedger broker. Threads: the main thread. */
 final class ImportCommands {
     private ImportCommands() {}
 
     static StoreCommand importStore() {
-        return new StoreCommand(
-                "import",
-                "make a new store of the stopped store of a DLedger broker",
-                new Options()
-                        .addOption(
-                                OptionTexts.required(
-                                        "f",
-                                        "from",
-                                        "the store of the last leader; it is only read"))
-                        .addOption(configOption())
-                        .addOption(
-                                OptionTexts.value(
-                                        "o",
-                                        "others",
-                                        "what 'mqstore position' prints for the other members, separated by commas"))
-                        .addOption(
-                                OptionTexts.flag(
-                                        null,
-                                        "force",
-                                        "import a store that may lack confirmed messages"))
-                        .addOption(StoreCall.logDirOption()),
-                List.of(
-                        "import /var/lib/apogeemq/store --from /var/lib/rocketmq/store -c broker-n0.conf --others n1:3:1041,n2:3:1041"),
-                ImportCommands::runImport);
+        return StoreCommand.named("import")
+                .purpose("make a new store of the stopped store of a DLedger broker")
+                .required("f", "from", "the store of the last leader; it is only read")
+                .with(configOption())
+                .value(
+                        "o",
+                        "others",
+                        "what 'mqstore position' prints for the other members, separated by commas")
+                .flag(null, "force", "import a store that may lack confirmed messages")
+                .with(StoreCall.logDirOption())
+                .examples(
+                        "import /var/lib/apogeemq/store --from /var/lib/rocketmq/store -c broker-n0.conf --others n1:3:1041,n2:3:1041")
+                .runs(ImportCommands::runImport);
     }
 
     static StoreCommand position() {
-        return new StoreCommand(
-                "position",
-                "print where the log of a stopped DLedger broker ends, for import",
-                new Options().addOption(configOption()),
-                List.of("position /var/lib/rocketmq/store -c broker-n1.conf"),
-                ImportCommands::runPosition);
+        return StoreCommand.named("position")
+                .purpose("print where the log of a stopped DLedger broker ends, for import")
+                .with(configOption())
+                .examples("position /var/lib/rocketmq/store -c broker-n1.conf")
+                .runs(ImportCommands::runPosition);
     }
 
     static StoreCommand settings() {
-        return new StoreCommand(
-                "settings",
-                "write the file with which a DLedger member goes on under our controller",
-                new Options()
-                        .addOption(configOption())
-                        .addOption(
-                                OptionTexts.required(
-                                        "a",
-                                        "controllerAddr",
-                                        "our controllers: host:port;host:port"))
-                        .addOption(OptionTexts.required("t", "to", "the new configuration file"))
-                        .addOption(StoreCall.logDirOption()),
-                List.of(
-                        "settings /var/lib/apogeemq/store -c broker-n0.conf -a 192.0.2.7:9878 --to conf/member.conf"),
-                ImportCommands::runSettings);
+        return StoreCommand.named("settings")
+                .purpose("write the file with which a DLedger member goes on under our controller")
+                .with(configOption())
+                .required("a", "controllerAddr", "our controllers: host:port;host:port")
+                .required("t", "to", "the new configuration file")
+                .with(StoreCall.logDirOption())
+                .examples(
+                        "settings /var/lib/apogeemq/store -c broker-n0.conf -a 192.0.2.7:9878 --to conf/member.conf")
+                .runs(ImportCommands::runSettings);
     }
 
     private static int runSettings(

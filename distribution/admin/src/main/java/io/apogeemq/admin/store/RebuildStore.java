@@ -1,28 +1,21 @@
 package io.apogeemq.admin.store;
 
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.store.verify.StoreRepair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.apache.commons.cli.Options;
 
 /** Rebuilds queues, index and checkpoint from the log. Threads: the main thread. */
 final class RebuildStore {
     private RebuildStore() {}
 
     static StoreCommand command() {
-        return new StoreCommand(
-                "rebuild",
-                "delete queues, index and checkpoint, and rebuild them from the log",
-                new Options()
-                        .addOption(
-                                OptionTexts.flag("k", "keep", "move the old files to quarantine"))
-                        .addOption(
-                                OptionTexts.flag("d", "dry-run", "only print what would be done")),
-                true,
-                List.of("rebuild /var/lib/apogeemq/store", "rebuild /mnt/copy/store --keep"),
-                RebuildStore::run);
+        return StoreCommand.named("rebuild")
+                .purpose("delete queues, index and checkpoint, and rebuild them from the log")
+                .flag("k", "keep", "move the old files to quarantine")
+                .flag("d", "dry-run", "only print what would be done")
+                .examples("rebuild /var/lib/apogeemq/store", "rebuild /mnt/copy/store --keep")
+                .changesStore(RebuildStore::run);
     }
 
     private static int run(StoreCall call) throws IOException {

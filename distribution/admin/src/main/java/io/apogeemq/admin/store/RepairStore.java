@@ -1,6 +1,5 @@
 package io.apogeemq.admin.store;
 
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.backup.BackupFolder;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.store.commitlog.LogFile;
@@ -16,7 +15,6 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.apache.commons.cli.Options;
 
 /** Verifies the store, repairs derived files, and verifies again. Threads: the main thread. */
 final class RepairStore {
@@ -25,22 +23,18 @@ final class RepairStore {
     private RepairStore() {}
 
     static StoreCommand command() {
-        return new StoreCommand(
-                "repair",
-                "quarantine damaged derived files and rebuild them; the log is never truncated",
-                new Options()
-                        .addOption(
-                                OptionTexts.flag("d", "dry-run", "only print what would be done"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "from",
-                                        "repair the log from this folder of backups, or this store of another member")),
-                true,
-                List.of(
+        return StoreCommand.named("repair")
+                .purpose(
+                        "quarantine damaged derived files and rebuild them; the log is never truncated")
+                .flag("d", "dry-run", "only print what would be done")
+                .value(
+                        "from",
+                        "repair the log from this folder of backups, or this store of another member")
+                .examples(
                         "repair /var/lib/apogeemq/store --dry-run",
                         "repair /var/lib/apogeemq/store",
-                        "repair /var/lib/apogeemq/store --from /backup/broker-a"),
-                RepairStore::run);
+                        "repair /var/lib/apogeemq/store --from /backup/broker-a")
+                .changesStore(RepairStore::run);
     }
 
     private static int run(StoreCall call) throws IOException {

@@ -65,10 +65,9 @@ final class StoreCall implements AutoCloseable {
                         (int) bytesOr(arguments, "queueFileSize", found.queueFileBytes()));
     }
 
-    /** Adds the options that describe an existing store. */
-    static Options withOptions(Options own) {
+    /** The options that describe an existing store. */
+    static Options options() {
         return new Options()
-                .addOptions(own)
                 .addOption(logDirOption())
                 .addOption(
                         OptionTexts.value("logFileSize", "size of a log file (default: detected)"))

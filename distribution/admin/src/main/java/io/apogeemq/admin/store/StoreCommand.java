@@ -1,6 +1,7 @@
 package io.apogeemq.admin.store;
 
 import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.CommandSyntax;
 import io.apogeemq.store.closed.ForeignFormats;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
@@ -42,31 +43,41 @@ record StoreCommand(
         int run(StoreCall call) throws IOException;
     }
 
-    /**
-     * A command for an existing store.
-     *
-     * @param changesFiles whether it may change files; otherwise writing is prevented
-     */
-    StoreCommand(
-            String name,
-            String purpose,
-            Options options,
-            boolean changesFiles,
-            List<String> examples,
-            Action action) {
-        this(
-                name,
-                purpose,
-                StoreCall.withOptions(options),
-                examples,
-                (arguments, layout, out, err) -> {
-                    StoreFiles files = changesFiles ? StoreFiles.onDisk() : new ReadOnlyFiles();
-                    if (changesFiles) {
-                        ForeignFormats.refuse(files, layout, List.of());
-                    }
-                    try (StoreCall call = new StoreCall(arguments, files, layout, out, err)) {
-                        return action.run(call);
-                    }
-                });
+    static Builder named(String name) {
+        return new Builder(name);
+    }
+
+    /** A command that lacks its action. */
+    static final class Builder extends CommandSyntax<Builder> {
+        private final String name;
+
+        private Builder(String name) {
+            this.name = name;
+        }
+
+        StoreCommand runs(DirectoryAction action) {
+            return new StoreCommand(name, purpose, options, examples, action);
+        }
+
+        /** The action gets an existing store, and is prevented from writing. */
+        StoreCommand readsStore(Action action) {
+            return with(StoreCall.options()).runs(onStore(false, action));
+        }
+
+        StoreCommand changesStore(Action action) {
+            return with(StoreCall.options()).runs(onStore(true, action));
+        }
+    }
+
+    private static DirectoryAction onStore(boolean changesFiles, Action action) {
+        return (arguments, layout, out, err) -> {
+            StoreFiles files = changesFiles ? StoreFiles.onDisk() : new ReadOnlyFiles();
+            if (changesFiles) {
+                ForeignFormats.refuse(files, layout, List.of());
+            }
+            try (StoreCall call = new StoreCall(arguments, files, layout, out, err)) {
+                return action.run(call);
+            }
+        };
     }
 }

@@ -1,10 +1,7 @@
 package io.apogeemq.admin.store;
 
-import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.UsageProblem;
 import java.io.IOException;
-import java.util.List;
-import org.apache.commons.cli.Options;
 
 /** Checks all records and derived files without changing them. Threads: the main thread. */
 final class VerifyStore {
@@ -13,27 +10,17 @@ final class VerifyStore {
     private VerifyStore() {}
 
     static StoreCommand command() {
-        return new StoreCommand(
-                "verify",
-                "check all records and derived entries, and explain any damage",
-                new Options()
-                        .addOption(
-                                OptionTexts.value("rate", "maximum read rate per second, e.g. 50m"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "most",
-                                        "maximum printed findings per kind (default: "
-                                                + DEFAULT_PRINTED
-                                                + ")"))
-                        .addOption(
-                                OptionTexts.value(
-                                        "output",
-                                        "text, or json: one object per line (default: text)")),
-                false,
-                List.of(
+        return StoreCommand.named("verify")
+                .purpose("check all records and derived entries, and explain any damage")
+                .value("rate", "maximum read rate per second, e.g. 50m")
+                .value(
+                        "most",
+                        "maximum printed findings per kind (default: " + DEFAULT_PRINTED + ")")
+                .value("output", "text, or json: one object per line (default: text)")
+                .examples(
                         "verify /var/lib/apogeemq/store",
-                        "verify /mnt/backup/store --rate 50m --most 1000"),
-                VerifyStore::run);
+                        "verify /mnt/backup/store --rate 50m --most 1000")
+                .readsStore(VerifyStore::run);
     }
 
     private static int run(StoreCall call) throws IOException {
