@@ -1,7 +1,6 @@
 package io.apogeemq.broker.failover;
 
 import io.apogeemq.remoting.client.Response;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateSet;
@@ -19,8 +18,7 @@ record ControllerAnswer(ControllerHeartbeatResponseHeader header, SyncStateSet i
                 || response.body().length == 0) {
             return Optional.empty();
         }
-        return Optional.of(
-                new ControllerAnswer(header, WireJson.read(response.body(), SyncStateSet.class)));
+        return Optional.of(new ControllerAnswer(header, response.bodyAs(SyncStateSet.class)));
     }
 
     MasterHeader master() {

@@ -16,7 +16,6 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyRequestHeader;
 import io.apogeemq.remoting.protocol.admin.ConsumerStatus;
 import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
@@ -134,13 +133,7 @@ final class ClientRelay {
                         STATUS_TIMEOUT)
                 .thenApply(Response::take)
                 .thenApply(
-                        answer -> {
-                            if (!answer.isSuccess()) {
-                                throw new RequestRefused(answer.code(), answer.remark());
-                            }
-                            return WireJson.read(answer.body(), ConsumerStatus.class)
-                                    .messageQueueTable();
-                        });
+                        it -> it.requireSuccess().bodyAs(ConsumerStatus.class).messageQueueTable());
     }
 
     private static void answerOffsets(

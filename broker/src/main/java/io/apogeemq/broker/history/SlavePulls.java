@@ -8,7 +8,6 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.GroupList;
 import java.io.IOException;
 import java.time.Duration;
@@ -81,7 +80,7 @@ final class SlavePulls {
                 if (!answer.isSuccess()) {
                     return any -> true;
                 }
-                groups.addAll(WireJson.read(answer.body(), GroupList.class).groupList());
+                groups.addAll(answer.bodyAs(GroupList.class).groupList());
             } catch (IOException e) {
                 if (member.getValue().minus(UNSEEN).toMillis() < question.ageMillis()) {
                     return any -> true; // else it was gone before the message came

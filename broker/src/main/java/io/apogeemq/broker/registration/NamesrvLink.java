@@ -195,16 +195,14 @@ final class NamesrvLink {
         client.call(address, request, config.timeout())
                 .whenComplete(
                         (response, failure) -> {
-                            boolean isKnown = failure == null && isUnchanged(response);
-                            if (response != null) {
-                                response.release();
-                            }
+                            boolean isKnown =
+                                    failure == null && isUnchanged(Response.take(response));
                             onScheduler(() -> renewed(isKnown));
                         });
     }
 
-    private static boolean isUnchanged(RemotingCommand response) {
-        if (response.code() != ResponseCode.SUCCESS) {
+    private static boolean isUnchanged(Response response) {
+        if (!response.isSuccess()) {
             return false;
         }
         var answer = response.fields().as(QueryDataVersionResponseHeader.class);
@@ -304,22 +302,17 @@ final class NamesrvLink {
                         address,
                         RemotingCommand.request(RequestCode.GET_ROUTEINFO_BY_TOPIC, header),
                         config.timeout())
-                .thenApply(this::zoneIn)
+                .thenApply(Response::take)
+                .thenApply(it -> it.isSuccess() ? zoneIn(TopicRouteData.fromJson(it.body())) : "")
                 .whenComplete((zone, failure) -> onScheduler(() -> zoneFetched(zone, failure)));
     }
 
-    private String zoneIn(RemotingCommand response) {
-        try {
-            return response.code() != ResponseCode.SUCCESS
-                    ? ""
-                    : TopicRouteData.fromJson(response.bodyBytes()).brokerDatas().stream()
-                            .filter(it -> it.brokerName().equals(identity.brokerName()))
-                            .map(BrokerData::zoneName)
-                            .findAny()
-                            .orElse("");
-        } finally {
-            response.release();
-        }
+    private String zoneIn(TopicRouteData route) {
+        return route.brokerDatas().stream()
+                .filter(it -> it.brokerName().equals(identity.brokerName()))
+                .map(BrokerData::zoneName)
+                .findAny()
+                .orElse("");
     }
 
     private void zoneFetched(String zone, Throwable failure) {

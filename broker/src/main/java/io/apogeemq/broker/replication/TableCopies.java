@@ -18,7 +18,6 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
@@ -271,9 +270,7 @@ public final class TableCopies implements AutoCloseable {
         }
         dueNanos += response.body().length * NANOS_PER_BYTE;
         return new Fetched(
-                WireJson.read(response.body(), ReplicaTables.class),
-                Optional.empty(),
-                Optional.empty());
+                response.bodyAs(ReplicaTables.class), Optional.empty(), Optional.empty());
     }
 
     /** Over another link other records may come for the same offsets. */

@@ -7,10 +7,9 @@ import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.rebalance.GroupView;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.group.GetConsumerListByGroupResponseBody;
 import io.apogeemq.remoting.protocol.route.BrokerData;
@@ -119,15 +118,11 @@ final class BrokerGroupView implements GroupView {
                 .thenApply(BrokerGroupView::members);
     }
 
-    private static List<String> members(RemotingCommand response) {
-        try {
-            return response.code() == ResponseCode.SUCCESS
-                    ? WireJson.read(response.bodyBytes(), GetConsumerListByGroupResponseBody.class)
-                            .consumerIdList()
-                    : List.of();
-        } finally {
-            response.release();
-        }
+    private static List<String> members(RemotingCommand received) {
+        Response response = Response.take(received);
+        return response.isSuccess()
+                ? response.bodyAs(GetConsumerListByGroupResponseBody.class).consumerIdList()
+                : List.of();
     }
 
     private <T> Optional<T> await(Future<T> answer, String about) {

@@ -7,7 +7,6 @@ import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.server.Health;
@@ -240,7 +239,7 @@ public final class Founding implements AutoCloseable {
 
     /** A node whose plan can't be read counts as silent, since that plan may have other controllers. */
     private NodeState stateIn(Response answer, String peer) {
-        NodeState state = WireJson.read(answer.body(), NodeState.class);
+        NodeState state = answer.bodyAs(NodeState.class);
         if (!state.name().equals(peer) && node.get().plan().nodes().contains(state.name())) {
             // Its name has a former address. The node that was meant may have the data.
             client.disconnect(ClusterPlan.nameServerOf(peer));

@@ -61,7 +61,7 @@ public final class PlanClient {
     /** What this controller has. The leader's is the newest. */
     public CompletableFuture<StoredPlan> planAt(String controller) {
         return ask(controller, RemotingCommand.request(RequestCode.GET_PLAN, CommandHeader.EMPTY))
-                .thenApply(it -> WireJson.read(it.body(), StoredPlan.class));
+                .thenApply(it -> it.bodyAs(StoredPlan.class));
     }
 
     /** Is refused unless the leader still has the expected version. Without an answer, it may have been done. */
@@ -92,7 +92,7 @@ public final class PlanClient {
     CompletableFuture<NodeState> stateOf(String node) {
         var request = RemotingCommand.request(RequestCode.GET_NODE_STATE, CommandHeader.EMPTY);
         return ask(ClusterPlan.nameServerOf(node), request)
-                .thenApply(it -> WireJson.read(it.body(), NodeState.class));
+                .thenApply(it -> it.bodyAs(NodeState.class));
     }
 
     CompletableFuture<ControllerMetadataResponseHeader> groupAt(String controller) {
@@ -127,12 +127,6 @@ public final class PlanClient {
     private CompletableFuture<Response> ask(String address, RemotingCommand request) {
         return calls.call(address, request, TIMEOUT)
                 .thenApply(Response::take)
-                .thenApply(
-                        it -> {
-                            if (!it.isSuccess()) {
-                                throw new RequestRefused(it.code(), String.valueOf(it.remark()));
-                            }
-                            return it;
-                        });
+                .thenApply(Response::requireSuccess);
     }
 }

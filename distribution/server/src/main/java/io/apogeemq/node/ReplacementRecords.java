@@ -5,7 +5,6 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.namesrv.GetKvListByNamespaceRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.namesrv.PutKvConfigRequestHeader;
@@ -55,7 +54,7 @@ final class ReplacementRecords {
     private void heard(String peer, Response response) {
         Replacements told =
                 response.isSuccess()
-                        ? Replacements.of(WireJson.read(response.body(), KvTable.class).table())
+                        ? Replacements.of(response.bodyAs(KvTable.class).table())
                         : Replacements.NONE;
         Replacements all = known.accumulateAndGet(told, Replacements::and);
         if (peer.equals(self) && !all.equals(told)) {

@@ -6,6 +6,7 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicFilterType;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -30,15 +31,6 @@ final class BrokerAdmin {
     private final Caller caller;
     private final String address;
 
-    private record Answer(int code, String remark, byte[] body) {
-        byte[] require(String what) {
-            if (code != ResponseCode.SUCCESS) {
-                throw new IllegalArgumentException(what + " was refused: " + remark);
-            }
-            return body;
-        }
-    }
-
     BrokerAdmin(Caller caller, String address) {
         this.caller = caller;
         this.address = address;
@@ -58,15 +50,17 @@ final class BrokerAdmin {
                         false,
                         "",
                         false);
-        ask(RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_TOPIC, header))
-                .require("creation of topic '" + topic + "'");
+        require(
+                ask(RemotingCommand.request(RequestCode.UPDATE_AND_CREATE_TOPIC, header)),
+                "creation of topic '" + topic + "'");
     }
 
     void createGroup(String group) {
         byte[] config = SubscriptionGroupConfigJson.toJson(SubscriptionGroupConfig.named(group));
         int code = RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP;
-        ask(RemotingCommand.request(code, CommandHeader.EMPTY, config))
-                .require("creation of group '" + group + "'");
+        require(
+                ask(RemotingCommand.request(code, CommandHeader.EMPTY, config)),
+                "creation of group '" + group + "'");
         createTopic(GroupName.retryTopic(group), 1);
         createTopic(GroupName.deadLetterTopic(group), 1);
     }
@@ -81,31 +75,32 @@ final class BrokerAdmin {
     }
 
     long messageCount(String topic) {
-        Answer answer = stats(topic);
+        Response answer = stats(topic);
         if (answer.code() == ResponseCode.TOPIC_NOT_EXIST) {
             return 0;
         }
-        var stats = TopicStatsTable.fromJson(answer.require("count of topic '" + topic + "'"));
+        var stats = TopicStatsTable.fromJson(require(answer, "count of topic '" + topic + "'"));
         return stats.offsetTable().values().stream().mapToLong(TopicOffset::maxOffset).sum();
     }
 
-    private Answer stats(String topic) {
+    private Response stats(String topic) {
         return ask(
                 RemotingCommand.request(RequestCode.GET_TOPIC_STATS_INFO, new TopicHeader(topic)));
     }
 
-    private Answer ask(RemotingCommand request) {
-        RemotingCommand response;
+    private Response ask(RemotingCommand request) {
         try {
-            response = caller.call(address, request, TIMEOUT).join();
+            return Response.take(caller.call(address, request, TIMEOUT).join());
         } catch (CompletionException e) {
             throw new IllegalStateException(
                     "the embedded broker is closed or does not respond", e.getCause());
         }
-        try {
-            return new Answer(response.code(), response.remark(), response.bodyBytes());
-        } finally {
-            response.release();
+    }
+
+    private static byte[] require(Response answer, String what) {
+        if (!answer.isSuccess()) {
+            throw new IllegalArgumentException(what + " was refused: " + answer.remark());
         }
+        return answer.body();
     }
 }

@@ -7,7 +7,6 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.ClosedLetters;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
@@ -66,7 +65,7 @@ final class RemoteSource implements Source {
         return askMaster(
                 RemotingCommand.request(
                         RequestCode.HOLD_FOR_COPY, CommandHeader.EMPTY, hold.toJson()),
-                answer -> WireJson.read(answer.body(), QueueBounds.class));
+                answer -> answer.bodyAs(QueueBounds.class));
     }
 
     @Override

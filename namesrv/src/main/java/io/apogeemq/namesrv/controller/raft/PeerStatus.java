@@ -2,14 +2,11 @@ package io.apogeemq.namesrv.controller.raft;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.code.RequestRefused;
-import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +26,7 @@ record PeerStatus(
         String group,
         String id,
         String origin,
-        @Wire.Name("newcomer") boolean isNewcomer,
+        @Wire.Name("newcomer") @Wire.Default(flag = true) boolean isNewcomer,
         Map<String, String> members,
         Map<String, String> listed,
         @Wire.Name("leading") @Wire.Default boolean isLeading,
@@ -62,27 +59,10 @@ record PeerStatus(
         return client.call(address, request, timeout).thenApply(PeerStatus::read);
     }
 
-    private static PeerStatus read(RemotingCommand response) {
-        try {
-            if (ResponseCode.isUnsupported(response.code(), response.remark())) {
-                return UNSUPPORTED;
-            }
-            if (response.code() != ResponseCode.SUCCESS) {
-                throw new RequestRefused(response.code(), response.remark());
-            }
-            JsonObject in = WireJson.object(response.bodyBytes());
-            return new PeerStatus(
-                    in.requireString("group"),
-                    in.requireString("id"),
-                    in.requireString("origin"),
-                    in.booleanOr("newcomer", true),
-                    in.objectOrEmpty("members").toTexts(),
-                    in.objectOrEmpty("listed").toTexts(),
-                    in.booleanOr("leading", false),
-                    in.longOr("committedTerm", 0),
-                    in.longOr("committedIndex", 0));
-        } finally {
-            response.release();
-        }
+    private static PeerStatus read(RemotingCommand received) {
+        Response response = Response.take(received);
+        return response.isUnsupported()
+                ? UNSUPPORTED
+                : response.requireSuccess().bodyAs(PeerStatus.class);
     }
 }
