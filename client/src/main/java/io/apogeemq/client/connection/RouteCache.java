@@ -1,5 +1,6 @@
 package io.apogeemq.client.connection;
 
+import static io.apogeemq.remoting.transport.RemotingException.causeOf;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.error.BrokerRefusedException;
@@ -120,7 +121,7 @@ public final class RouteCache {
                         (route, failure) -> {
                             lookUps.remove(topic, mine);
                             if (failure != null) {
-                                mine.completeExceptionally(cause(failure));
+                                mine.completeExceptionally(causeOf(failure));
                             } else {
                                 mine.complete(route);
                             }
@@ -152,7 +153,7 @@ public final class RouteCache {
                         (route, failure) ->
                                 failure == null
                                         ? CompletableFuture.completedFuture(route)
-                                        : fromTemplate(topic, cause(failure)))
+                                        : fromTemplate(topic, causeOf(failure)))
                 .thenCompose(route -> route);
     }
 
@@ -185,8 +186,8 @@ public final class RouteCache {
         return ask(TopicName.AUTO_CREATE_TEMPLATE)
                 .handle(
                         (template, failure) -> {
-                            if (failure != null && !isTopicMissing(cause(failure))) {
-                                throw new CompletionException(cause(failure));
+                            if (failure != null && !isTopicMissing(causeOf(failure))) {
+                                throw new CompletionException(causeOf(failure));
                             }
                             return failure == null ? template.brokers().keySet() : Set.of();
                         });
@@ -281,7 +282,7 @@ public final class RouteCache {
             return found;
         }
         TopicRoute known = routes.get(topic);
-        Throwable reason = cause(failure);
+        Throwable reason = causeOf(failure);
         if (known == null || isGone(known, reason)) {
             missingSinceNanos.remove(topic);
             routes.remove(topic);
@@ -346,7 +347,7 @@ public final class RouteCache {
                 .handle(
                         (response, failure) -> {
                             if (failure != null) {
-                                throw unreachable(topic, cause(failure));
+                                throw unreachable(topic, causeOf(failure));
                             }
                             return TopicRoute.of(topic, read(topic, response));
                         });
@@ -412,9 +413,9 @@ public final class RouteCache {
                             if (known != null) {
                                 return CompletableFuture.completedFuture(known);
                             }
-                            return isTopicMissing(cause(failure))
+                            return isTopicMissing(causeOf(failure))
                                     ? this.<TopicRoute>tellWhyMissing(topic, reason)
-                                    : CompletableFuture.<TopicRoute>failedFuture(cause(failure));
+                                    : CompletableFuture.<TopicRoute>failedFuture(causeOf(failure));
                         })
                 .thenCompose(route -> route);
     }
@@ -460,11 +461,5 @@ public final class RouteCache {
     private static boolean isTopicMissing(Throwable failure) {
         return failure instanceof NoRouteException noRoute
                 && noRoute.kind() == NoRouteException.Kind.TOPIC_MISSING;
-    }
-
-    private static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null
-                ? failure.getCause()
-                : failure;
     }
 }

@@ -7,6 +7,7 @@ import io.apogeemq.client.error.ClientException;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.transport.RemotingException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -206,7 +206,7 @@ final class Health {
     }
 
     private ClientException explained(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = RemotingException.causeOf(failure);
         return cause instanceof ClientException known
                 ? known
                 : new ClientException(

@@ -14,12 +14,12 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pop.NotificationRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
+import io.apogeemq.remoting.transport.RemotingException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -299,7 +299,7 @@ class PopSource {
     }
 
     private List<Lease> onPopFailed(Throwable failure, String attempt) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = RemotingException.causeOf(failure);
         onAnswerLost(attempt);
         onFailure(
                 cause, cause instanceof BrokerRefusedException ? this::wakeIfRouted : this::watch);

@@ -5,12 +5,12 @@ import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.remoting.transport.RemotingException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
@@ -99,9 +99,7 @@ final class SendLines {
             Unrouted next = unrouted.element();
             next.timeout.close();
             if (failure != null) {
-                sender.fail(
-                        next.send,
-                        failure instanceof CompletionException ? failure.getCause() : failure);
+                sender.fail(next.send, RemotingException.causeOf(failure));
             } else if (route.publishQueues().isEmpty()) {
                 sender.fail(
                         next.send, NoRouteException.noUsableBroker(topic, route.whyNotWritable()));

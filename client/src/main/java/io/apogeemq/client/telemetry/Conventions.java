@@ -1,8 +1,8 @@
 package io.apogeemq.client.telemetry;
 
 import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.remoting.transport.RemotingException;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 
 /** Names from OpenTelemetry's semantic conventions for messaging, which spans and metrics share. */
 final class Conventions {
@@ -17,14 +17,8 @@ final class Conventions {
 
     private Conventions() {}
 
-    static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null
-                ? failure.getCause()
-                : failure;
-    }
-
     static String errorType(Throwable failure) {
-        return cause(failure).getClass().getName();
+        return RemotingException.causeOf(failure).getClass().getName();
     }
 
     /** Empty if all messages were consumed. A listener may have returned null. */

@@ -9,6 +9,7 @@ import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.remoting.transport.RemotingException;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
@@ -174,7 +175,7 @@ public final class OpenTelemetrySpans implements SendInterceptor, ConsumerTeleme
 
     private static void end(Span span, Throwable failureOrNull) {
         if (failureOrNull != null) {
-            span.recordException(Conventions.cause(failureOrNull))
+            span.recordException(RemotingException.causeOf(failureOrNull))
                     .setStatus(StatusCode.ERROR)
                     .setAttribute(Conventions.ERROR, Conventions.errorType(failureOrNull));
         }

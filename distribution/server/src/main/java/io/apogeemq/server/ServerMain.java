@@ -7,6 +7,7 @@ import io.apogeemq.http.HttpPortUnavailable;
 import io.apogeemq.logging.LogFiles;
 import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.remoting.server.PortUnavailable;
+import io.apogeemq.remoting.transport.RemotingException;
 import io.apogeemq.remoting.transport.TransportUnavailable;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.file.StoreInUse;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.commons.cli.CommandLine;
 import org.apache.commons.cli.DefaultParser;
@@ -190,9 +190,7 @@ final class ServerMain {
     /** A part has ended by itself. The stop has a deadline, since a broken part may hang. */
     private void exit(Throwable failure) {
         if (failure != null) {
-            err.println(
-                    (failure instanceof CompletionException ? failure.getCause() : failure)
-                            .getMessage());
+            err.println(RemotingException.causeOf(failure).getMessage());
         }
         parts.hurried().complete(null);
         CompletableFuture.delayedExecutor(STOP_SECONDS, TimeUnit.SECONDS)

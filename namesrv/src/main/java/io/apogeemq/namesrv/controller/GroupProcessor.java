@@ -30,6 +30,7 @@ import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.controller.SyncStateSet;
 import io.apogeemq.remoting.protocol.controller.Undecided;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.transport.RemotingException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +38,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -502,10 +502,7 @@ final class GroupProcessor {
     }
 
     private static void fail(Reply reply, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null
-                        ? failure.getCause()
-                        : failure;
+        Throwable cause = RemotingException.causeOf(failure);
         if (cause instanceof RequestRefused refused) {
             reply.fail(refused.responseCode(), refused.getMessage());
             return;

@@ -9,9 +9,9 @@ import io.apogeemq.remoting.protocol.controller.ControllerList;
 import io.apogeemq.remoting.protocol.controller.ControllerMemberRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.transport.RemotingException;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -75,8 +75,7 @@ final class MemberProcessor {
     private void answer(CompletableFuture<Void> change, Reply reply) {
         change.whenComplete(
                 (done, failure) -> {
-                    Throwable cause =
-                            failure instanceof CompletionException ? failure.getCause() : failure;
+                    Throwable cause = RemotingException.causeOf(failure);
                     if (cause == null) {
                         log.info("the controllers have changed members={}", raft.members());
                         describe(reply);

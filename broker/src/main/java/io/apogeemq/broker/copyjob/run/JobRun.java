@@ -9,13 +9,13 @@ import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus.State;
 import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
 import io.apogeemq.remoting.protocol.copyjob.QueueProgress;
+import io.apogeemq.remoting.transport.RemotingException;
 import io.apogeemq.store.MessageStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -381,10 +381,7 @@ final class JobRun {
                                         answeredAt = now;
                                         use.accept(result);
                                     } else {
-                                        failed(
-                                                failure instanceof CompletionException
-                                                        ? failure.getCause()
-                                                        : failure);
+                                        failed(RemotingException.causeOf(failure));
                                     }
                                 });
         answer.thenRun(wake);

@@ -14,6 +14,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.controller.RaftMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.transport.RemotingException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -227,7 +228,7 @@ public final class RaftNode implements Consensus {
             identity.save();
             link.open(server);
         } catch (IOException | CompletionException e) {
-            Throwable cause = e instanceof CompletionException ? e.getCause() : e;
+            Throwable cause = RemotingException.causeOf(e);
             throw new MqException(
                     ErrorCategory.FAULT,
                     "the controller can't start: " + cause.getMessage(),
