@@ -213,13 +213,8 @@ final class Hearings {
 
     /** Whether a member's process has ended for certain, because one with another id runs at its address. */
     boolean isReplaced(BrokerGroup group, long former) {
-        return group.members().keySet().stream()
-                .anyMatch(
-                        id ->
-                                id != former
-                                        && standing(group, id) != Standing.ELSEWHERE
-                                        && heartbeats.isAliveAt(
-                                                group.name(), id, group.address(former)));
+        return heartbeats.successors(group, former).stream()
+                .anyMatch(id -> standing(group, id) != Standing.ELSEWHERE);
     }
 
     void leaderChanged() {

@@ -150,6 +150,14 @@ final class Heartbeats {
                 && heard.address().equals(address);
     }
 
+    /** The other members that are alive at this one's address. A node with a new disk has new ids. */
+    List<Long> successors(BrokerGroup group, long former) {
+        String address = group.members().get(former).knownAddress();
+        return group.members().keySet().stream()
+                .filter(id -> id != former && isAliveAt(group.name(), id, address))
+                .toList();
+    }
+
     /** Whether {@link #checkEnd} has found its process ended. */
     boolean hasEnded(String brokerName, long id) {
         Heard heard = brokers.get(new Broker(brokerName, id));

@@ -43,20 +43,13 @@ final class NodeSymptoms {
             Map<Long, NodeSymptoms> members = new HashMap<>();
             for (long id : group.members().keySet()) {
                 nameOf(group, id, heartbeats)
-                        .filter(any -> !isSuperseded(group, id, heartbeats))
+                        .filter(any -> heartbeats.successors(group, id).isEmpty())
                         .ifPresent(
                                 it -> members.put(id, all.computeIfAbsent(it, NodeSymptoms::new)));
             }
             members.forEach((id, node) -> node.note(group, id, members, heartbeats));
         }
         return all.values();
-    }
-
-    /** A node with a new disk has new ids. Its former ones are late for good. */
-    private static boolean isSuperseded(BrokerGroup group, long id, Heartbeats heartbeats) {
-        String address = group.members().get(id).knownAddress();
-        return group.members().keySet().stream()
-                .anyMatch(it -> it != id && heartbeats.isAliveAt(group.name(), it, address));
     }
 
     /** The name of a member's node; empty if the member was never heard. */
