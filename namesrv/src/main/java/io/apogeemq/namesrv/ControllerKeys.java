@@ -9,6 +9,7 @@ import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigProblem;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
+import io.apogeemq.remoting.client.HostAndPort;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -93,11 +94,6 @@ final class ControllerKeys {
         return values.path(STORE_PATH).orElse(home.resolve("data").resolve("controller"));
     }
 
-    /** The port of one of the members. */
-    static int port(String address) {
-        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-    }
-
     /** Addresses by id; empty if the text has another form. */
     private static SortedMap<String, String> peers(String text) {
         SortedMap<String, String> peers = new TreeMap<>();
@@ -107,7 +103,7 @@ final class ControllerKeys {
             if (dash < 1
                     || colon < dash + 2
                     || !peer.substring(colon + 1).matches("[0-9]{1,5}")
-                    || port(peer) > MAX_PORT
+                    || HostAndPort.portOf(peer) > MAX_PORT
                     || peers.put(peer.substring(0, dash).trim(), peer.substring(dash + 1).trim())
                             != null) {
                 return new TreeMap<>();

@@ -20,6 +20,7 @@ import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.namesrv.route.RouteRules;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.AccessKeys;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.server.ConnectionLimit;
 import io.apogeemq.remoting.server.ExporterKeys;
 import io.apogeemq.remoting.server.ServerConfig;
@@ -429,7 +430,7 @@ public final class NamesrvConfig {
     ControllerConfig controller(
             RaftConfig.Start start, BooleanSupplier allowsUnclean, BooleanSupplier isLogOnly) {
         RaftConfig raft = ControllerKeys.raft(values, home).with(start);
-        int port = ControllerKeys.port(raft.peers().get(raft.selfId()));
+        int port = HostAndPort.portOf(raft.peers().get(raft.selfId()));
         return new ControllerConfig(server(port), raft, allowsUnclean, access, isLogOnly);
     }
 

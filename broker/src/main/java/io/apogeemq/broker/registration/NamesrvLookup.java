@@ -5,6 +5,7 @@ import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.remoting.client.HostAndPort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -87,14 +88,13 @@ public final class NamesrvLookup {
 
     /** Takes one family of addresses: a host with both is still one name server. */
     private static List<String> resolve(String address) throws IOException {
-        int colon = address.lastIndexOf(':');
-        InetAddress[] hosts = InetAddress.getAllByName(address.substring(0, colon));
+        InetAddress[] hosts = InetAddress.getAllByName(HostAndPort.hostOf(address));
         boolean isIpv6 = hosts[0] instanceof Inet6Address;
         List<String> all = new ArrayList<>();
         for (InetAddress host : hosts) {
             if (host instanceof Inet6Address == isIpv6) {
                 String ip = host.getHostAddress();
-                all.add((isIpv6 ? '[' + ip + ']' : ip) + address.substring(colon));
+                all.add((isIpv6 ? '[' + ip + ']' : ip) + ':' + HostAndPort.portOf(address));
             }
         }
         return all;

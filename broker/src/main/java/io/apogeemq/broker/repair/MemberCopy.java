@@ -3,6 +3,7 @@ package io.apogeemq.broker.repair;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.replication.member.BrokerCalls;
 import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -105,10 +106,7 @@ final class MemberCopy implements LogCopy {
             if (silent instanceof BrokerCalls.Denied || !asked.equals(address)) {
                 throw silent;
             }
-            int port = address.lastIndexOf(':') + 1;
-            asked =
-                    address.substring(0, port)
-                            + (Integer.parseInt(address.substring(port)) - LogLender.PORTS_BELOW);
+            asked = HostAndPort.shifted(address, -LogLender.PORTS_BELOW);
             return ask(header);
         }
     }

@@ -2,6 +2,7 @@ package io.apogeemq.broker.replication;
 
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.remoting.access.Guard;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.machine.Link;
 import io.apogeemq.remoting.protocol.inspect.Refused;
 import io.apogeemq.remoting.vitals.RefusalCounts;
@@ -66,7 +67,7 @@ final class ReplicaGate {
     }
 
     private static InetAddress addressOf(Link link) throws IOException {
-        String host = link.peer().substring(0, link.peer().lastIndexOf(':'));
+        String host = HostAndPort.hostOf(link.peer());
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
         if (address == null) {
             throw new IOException("'" + host + "' is no IP address");

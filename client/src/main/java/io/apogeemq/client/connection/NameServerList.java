@@ -1,6 +1,7 @@
 package io.apogeemq.client.connection;
 
 import io.apogeemq.client.error.ClientConfigException;
+import io.apogeemq.remoting.client.HostAndPort;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +13,6 @@ import java.util.List;
 record NameServerList(List<String> addresses) {
     private static final String PROPERTY = "rocketmq.namesrv.addr";
     private static final String VARIABLE = "NAMESRV_ADDR";
-    private static final int MAX_PORT = 65_535;
 
     NameServerList {
         addresses = List.copyOf(addresses);
@@ -30,7 +30,7 @@ record NameServerList(List<String> addresses) {
             if (address.isEmpty()) {
                 continue;
             }
-            if (!isHostAndPort(address)) {
+            if (!HostAndPort.isValid(address)) {
                 throw new ClientConfigException(
                         "nameServers '"
                                 + text
@@ -65,16 +65,6 @@ record NameServerList(List<String> addresses) {
     /** The text form, separated by semicolons. */
     String text() {
         return String.join(";", addresses);
-    }
-
-    private static boolean isHostAndPort(String address) {
-        int colon = address.lastIndexOf(':');
-        try {
-            int port = Integer.parseInt(address.substring(colon + 1));
-            return colon > 0 && port > 0 && port <= MAX_PORT;
-        } catch (NumberFormatException e) {
-            return false;
-        }
     }
 
     private static ClientConfigException missing() {

@@ -16,7 +16,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -159,7 +158,7 @@ public final class Mover implements AutoCloseable {
 
     /** The ids in the header's list of {@code id:host:port}. */
     public static Set<String> voters(ControllerMetadataResponseHeader group) {
-        return Stream.of(group.peers().split(";"))
+        return group.peerList().stream()
                 .filter(it -> it.contains(":"))
                 .map(it -> it.substring(0, it.indexOf(':')))
                 .collect(Collectors.toSet());

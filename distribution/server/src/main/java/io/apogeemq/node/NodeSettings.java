@@ -18,6 +18,7 @@ import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.AccessKeys;
+import io.apogeemq.remoting.client.HostAndPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -263,15 +264,12 @@ public final class NodeSettings {
                 "diskSpaceReserve",
                 Long.toString(RetentionKeys.read(given).reserveBytes() / brokers));
         for (String ofFirstSet : given.addresses(BrokerConfigKeys.EXTERNAL_ADDRESS)) {
-            own.put("externalAddress", shifted(ofFirstSet, set.port() - plan.sets().get(0).port()));
+            own.put(
+                    "externalAddress",
+                    HostAndPort.shifted(ofFirstSet, set.port() - plan.sets().get(0).port()));
         }
         ConfigValues values = values(set.brokerName(), BrokerConfigKeys.SCHEMA, own);
         return BrokerConfig.of(values, Optional.of(fileOf(set.brokerName())), stateDir());
-    }
-
-    private static String shifted(String address, int ports) {
-        int portAt = address.lastIndexOf(':') + 1;
-        return address.substring(0, portAt) + (Integer.parseInt(address.substring(portAt)) + ports);
     }
 
     /** It is beside the server's folder, so that it stays when a store is replaced. */

@@ -1,6 +1,7 @@
 package io.apogeemq.node;
 
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Replica;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
@@ -236,7 +237,7 @@ record Steps(Plan plan, Set<String> voters, Map<String, Group> sets, Map<String,
     }
 
     private static String nodeOf(Replica member) {
-        return member.brokerAddress().replaceFirst(":\\d+$", "");
+        return HostAndPort.hostOf(member.brokerAddress());
     }
 
     private static Optional<Step> first(Stream<Optional<Step>> steps) {

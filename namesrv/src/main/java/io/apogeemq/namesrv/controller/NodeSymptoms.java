@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.controller;
 
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.namesrv.controller.model.ControllerState;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
 import io.apogeemq.remoting.protocol.controller.SickNode;
@@ -60,11 +61,7 @@ final class NodeSymptoms {
                         it ->
                                 it.standing() == Standing.ELSEWHERE
                                         ? it.broker().brokerAddr()
-                                        : hostOf(it.broker().brokerAddr()));
-    }
-
-    static String hostOf(String address) {
-        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
+                                        : HostAndPort.hostOf(it.broker().brokerAddr()));
     }
 
     private void note(

@@ -4,6 +4,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.namesrv.controller.model.ControllerState;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.protocol.controller.SickNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,7 +130,7 @@ final class SickNodes {
 
     /** Those of these addresses that are on sick nodes. */
     List<String> among(Collection<String> addresses) {
-        return addresses.stream().filter(it -> sick.containsKey(NodeSymptoms.hostOf(it))).toList();
+        return addresses.stream().filter(it -> sick.containsKey(HostAndPort.hostOf(it))).toList();
     }
 
     /** Also has the nodes that are only suspected. */

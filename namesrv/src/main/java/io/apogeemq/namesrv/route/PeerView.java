@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.route;
 
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -53,16 +54,12 @@ record PeerView(ClusterInfo cluster, HeaderFields fields) {
         return Optional.ofNullable(cluster.brokerAddrTable().get(set))
                 .filter(it -> !tellsEpochs() || epoch(set) >= 0)
                 .flatMap(BrokerData::masterAddress)
-                .map(PeerView::nodeOf);
+                .map(HostAndPort::hostOf);
     }
 
     boolean hasBrokerOn(String node) {
         return cluster.brokerAddrTable().values().stream()
                 .flatMap(it -> it.brokerAddrs().values().stream())
-                .anyMatch(it -> nodeOf(it).equals(node));
-    }
-
-    static String nodeOf(String address) {
-        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
+                .anyMatch(it -> HostAndPort.hostOf(it).equals(node));
     }
 }

@@ -1,8 +1,11 @@
 package io.apogeemq.namesrv.route;
 
+import static io.apogeemq.remoting.client.HostAndPort.hostOf;
+
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.namesrv.route.NodeFitness.Trouble;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -129,12 +132,11 @@ public final class PeerWatch implements AutoCloseable {
         Map<String, Connection> byNode = new HashMap<>();
         routes.liveness()
                 .all()
-                .forEach(
-                        it -> byNode.put(PeerView.nodeOf(it.address().address()), it.connection()));
+                .forEach(it -> byNode.put(hostOf(it.address().address()), it.connection()));
         Optional.ofNullable(byNode.get(self)).ifPresent(it -> routes.clients().spare(self, it));
         peers.forEach(
                 (address, peer) -> {
-                    String node = PeerView.nodeOf(address);
+                    String node = hostOf(address);
                     Optional.ofNullable(byNode.get(node))
                             .ifPresentOrElse(
                                     it -> routes.clients().spare(node, it), peer::noteBrokersGone);
@@ -146,7 +148,7 @@ public final class PeerWatch implements AutoCloseable {
         if (!views.isEmpty() && leadersAnswer().isPresent()) {
             peers.forEach(
                     (address, peer) -> {
-                        String node = PeerView.nodeOf(address);
+                        String node = hostOf(address);
                         peer.noteHeardByOthers(views.stream().anyMatch(it -> it.hasBrokerOn(node)));
                     });
         }
@@ -180,10 +182,7 @@ public final class PeerWatch implements AutoCloseable {
 
     private boolean isSilent(String node) {
         return peers.entrySet().stream()
-                .anyMatch(
-                        it ->
-                                PeerView.nodeOf(it.getKey()).equals(node)
-                                        && it.getValue().isSilent());
+                .anyMatch(it -> hostOf(it.getKey()).equals(node) && it.getValue().isSilent());
     }
 
     /** Otherwise clients would find nothing better there. */
@@ -191,11 +190,11 @@ public final class PeerWatch implements AutoCloseable {
         List<String> running =
                 peers.keySet().stream()
                         .filter(it -> peers.get(it).isSilent() && !peers.get(it).isGone())
-                        .map(PeerView::nodeOf)
+                        .map(HostAndPort::hostOf)
                         .toList();
         long voters =
                 controllers.keySet().stream()
-                        .map(PeerView::nodeOf)
+                        .map(HostAndPort::hostOf)
                         .filter(running::contains)
                         .count();
         return 2 * voters > controllers.size();

@@ -7,6 +7,7 @@ import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.ClientConfig;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.client.HostNames;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.server.ConnectionListener;
@@ -130,13 +131,11 @@ record RealMachine(EventLoops ioThreads, Clock clock) implements Machine {
     }
 
     private static InetSocketAddress resolve(String address) throws IOException {
-        int colon = address.lastIndexOf(':');
         try {
-            int port = Integer.parseInt(address.substring(colon + 1));
-            return new InetSocketAddress(
-                    HostNames.OF_PROCESS.lookUp(address.substring(0, colon)), port);
-        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            throw new IOException("'" + address + "' is not an address of the form host:port", e);
+            HostAndPort peer = HostAndPort.parse(address);
+            return new InetSocketAddress(HostNames.OF_PROCESS.lookUp(peer.host()), peer.port());
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 }

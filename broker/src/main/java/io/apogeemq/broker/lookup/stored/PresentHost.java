@@ -3,9 +3,9 @@ package io.apogeemq.broker.lookup.stored;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.message.SysFlag;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.store.append.HostAddress;
 import java.io.ByteArrayOutputStream;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -45,11 +45,7 @@ public final class PresentHost {
 
     /** The master's address, or this broker's while it has no master. It may wait for DNS. */
     static HostAddress of(FeatureHost host, Optional<String> followed) {
-        return followed.map(
-                        it ->
-                                new InetSocketAddress(
-                                        it.substring(0, it.lastIndexOf(':')),
-                                        Integer.parseInt(it.substring(it.lastIndexOf(':') + 1))))
+        return followed.map(HostAndPort::socketOf)
                 .filter(it -> !it.isUnresolved())
                 .map(HostAddress::of)
                 .orElseGet(host.identity()::storeHost);

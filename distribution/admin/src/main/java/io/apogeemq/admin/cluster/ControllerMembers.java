@@ -7,7 +7,6 @@ import io.apogeemq.admin.ServersSecret;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.commons.cli.Options;
 
 /** Shows, adds and removes controllers. Threads: confined to the main thread. */
@@ -64,8 +63,7 @@ public final class ControllerMembers {
     }
 
     private static void print(Invocation call, ControllerMetadataResponseHeader group) {
-        List<String> peers =
-                Stream.of(group.peers().split(";")).filter(peer -> !peer.isEmpty()).toList();
+        List<String> peers = group.peerList();
         call.answerMembers(
                 json ->
                         json.member("group", group.group())

@@ -1,5 +1,7 @@
 package io.apogeemq.admin.cluster;
 
+import static io.apogeemq.remoting.client.HostAndPort.hostOf;
+
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
@@ -7,6 +9,7 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
@@ -40,10 +43,7 @@ record NodeSurvey(
         SyncStateData elections =
                 admin.controllers().groups(controller, List.of(SyncStateData.ALL_NAMES));
         Map<String, Group> sets = new TreeMap<>(elections.replicasInfoTable());
-        List<String> peers =
-                Stream.of(admin.controllers().metadata(controller).peers().split(";"))
-                        .map(peer -> peer.substring(peer.indexOf(':') + 1))
-                        .toList();
+        List<String> peers = admin.controllers().metadata(controller).peerAddresses();
         Map<String, Integer> minCopies = new TreeMap<>();
         sets.forEach(
                 (name, set) ->
@@ -167,7 +167,7 @@ record NodeSurvey(
         List<String> hosts =
                 Stream.ofNullable(sets.get(name))
                         .flatMap(NodeSurvey::members)
-                        .map(it -> host(it.brokerAddress()))
+                        .map(it -> hostOf(it.brokerAddress()))
                         .toList();
         return Stream.concat(
                         set.nodes().stream()
@@ -189,7 +189,7 @@ record NodeSurvey(
                                         .flatMap(NodeSurvey::members)
                                         .map(Replica::brokerAddress))
                         .flatMap(it -> it)
-                        .map(NodeSurvey::host)
+                        .map(HostAndPort::hostOf)
                         .distinct()
                         .sorted()
                         .toList();
@@ -209,7 +209,7 @@ record NodeSurvey(
         if (workingBeside(node, nameServers) == 0) {
             obstacles.add("no other NameServer knows every master");
         }
-        Predicate<Replica> isThere = it -> host(it.brokerAddress()).equals(node);
+        Predicate<Replica> isThere = it -> hostOf(it.brokerAddress()).equals(node);
         sets.forEach(
                 (name, set) -> {
                     long left =
@@ -256,13 +256,14 @@ record NodeSurvey(
     /** In an idle set it may still count as in sync. */
     private boolean isSick(Replica member) {
         return sickNodes.stream()
-                .anyMatch(it -> it.isConfirmed() && it.name().equals(host(member.brokerAddress())));
+                .anyMatch(
+                        it -> it.isConfirmed() && it.name().equals(hostOf(member.brokerAddress())));
     }
 
     /** A member that the plan has dropped stops by itself. */
     private boolean stays(Replica member) {
         return plan.flatMap(it -> it.now().set(member.brokerName()))
-                .map(it -> it.nodes().contains(host(member.brokerAddress())))
+                .map(it -> it.nodes().contains(hostOf(member.brokerAddress())))
                 .orElse(true);
     }
 
@@ -296,11 +297,7 @@ record NodeSurvey(
 
     private static long workingBeside(String node, Map<String, Boolean> servers) {
         return servers.keySet().stream()
-                .filter(it -> servers.get(it) && !host(it).equals(node))
+                .filter(it -> servers.get(it) && !hostOf(it).equals(node))
                 .count();
-    }
-
-    private static String host(String address) {
-        return address.replaceFirst(":\\d+$", "");
     }
 }

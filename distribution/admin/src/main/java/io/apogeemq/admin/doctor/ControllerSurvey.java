@@ -87,8 +87,7 @@ final class ControllerSurvey {
     static List<String> peers(List<Asked<ControllerMetadataResponseHeader>> members) {
         return members.stream()
                 .flatMap(it -> it.answer().stream())
-                .flatMap(it -> words(it.peers()).stream())
-                .map(peer -> peer.substring(peer.indexOf(':') + 1))
+                .flatMap(it -> it.peerAddresses().stream())
                 .distinct()
                 .toList();
     }

@@ -5,6 +5,7 @@ import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
 import io.apogeemq.node.Plan;
 import io.apogeemq.node.Replacements;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.protocol.inspect.PlanProgress;
 import java.util.HashSet;
@@ -109,6 +110,6 @@ public record NodeLayout(Plan plan, List<ReplicaSet> sets, Optional<PlanProgress
 
     /** The node in the address of a server. */
     public static String hostOf(String address) {
-        return address.replaceFirst(":\\d+$", "");
+        return HostAndPort.hostOf(address);
     }
 }

@@ -8,6 +8,7 @@ import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,7 +78,7 @@ public final class ApplyFile {
         String nameServer = settings.addresses(BrokerConfigKeys.NAMESRV_ADDR).get(0);
         Credentials inner = AccessConfig.innerCredentials(settings).orElse(Credentials.NONE);
         // The advertised address may be one that only other machines reach.
-        String address = nameServer.substring(0, nameServer.lastIndexOf(':') + 1) + broker.port();
+        String address = HostAndPort.hostOf(nameServer) + ':' + broker.port();
         try (AdminClient admin =
                 AdminClient.connect(
                         nameServer,

@@ -1,5 +1,7 @@
 package io.apogeemq.admin.setup;
 
+import static io.apogeemq.remoting.client.HostAndPort.hostOf;
+
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Context;
@@ -12,6 +14,7 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.node.Replacements;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Replica;
@@ -177,17 +180,13 @@ public final class ReplaceNode {
         return lost;
     }
 
-    private static String hostOf(String address) {
-        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
-    }
-
     /** As a master has it, since a context may be outdated or name only some nodes. */
     private ClusterPlan planOf(Map<String, Group> sets) {
         Map<String, String> settings =
                 admin.cluster().brokerConfig(Survivors.mastersOf(sets).get(0));
         List<String> nodes =
                 ClusterPlan.split(settings.getOrDefault("namesrvAddr", "")).stream()
-                        .map(ReplaceNode::hostOf)
+                        .map(HostAndPort::hostOf)
                         .toList();
         String advice =
                 "these servers are not the nodes of initCluster; use removeController and cleanBrokerMetadata";

@@ -8,6 +8,7 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.ShellQuoting;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -109,13 +110,7 @@ final class BenchTarget {
     }
 
     List<InetSocketAddress> brokers() {
-        return loaded.stream().map(it -> socketOf(it.address())).toList();
-    }
-
-    private static InetSocketAddress socketOf(String address) {
-        int colon = address.lastIndexOf(':');
-        return new InetSocketAddress(
-                address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        return loaded.stream().map(it -> HostAndPort.socketOf(it.address())).toList();
     }
 
     /** The processes of the brokers, if all of them can be found. */

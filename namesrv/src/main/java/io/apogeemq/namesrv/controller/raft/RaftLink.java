@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.controller.raft;
 
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -374,9 +375,8 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     @Override
     public InetSocketAddress getInetSocketAddress() {
         String self = config.peers().get(config.selfId());
-        int colon = self.lastIndexOf(':');
         return InetSocketAddress.createUnresolved(
-                self.substring(0, colon), Integer.parseInt(self.substring(colon + 1)));
+                HostAndPort.hostOf(self), HostAndPort.portOf(self));
     }
 
     /** Nothing to start: the port is opened with the controller's. */

@@ -3,7 +3,9 @@ package io.apogeemq.remoting.protocol.controller;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.command.HeaderFields;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Header of the reply to CONTROLLER_GET_METADATA_INFO (1005): who leads the controllers.
@@ -41,6 +43,15 @@ public record ControllerMetadataResponseHeader(
             String peers,
             long term) {
         this(group, controllerLeaderId, controllerLeaderAddress, isLeader, peers, term, false);
+    }
+
+    /** Each member as {@code id:host:port}. */
+    public List<String> peerList() {
+        return Stream.of(peers.split(";")).filter(it -> !it.isEmpty()).toList();
+    }
+
+    public List<String> peerAddresses() {
+        return peerList().stream().map(it -> it.substring(it.indexOf(':') + 1)).toList();
     }
 
     public static ControllerMetadataResponseHeader read(HeaderFields in) {
