@@ -1,5 +1,6 @@
 package io.apogeemq.admin.cluster;
 
+import io.apogeemq.admin.doctor.ClusterSurvey;
 import io.apogeemq.admin.doctor.NodeLayout;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
@@ -7,7 +8,6 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.remoting.protocol.controller.StoredPlan;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
@@ -20,7 +20,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,25 +34,8 @@ record NodeStates(List<NodeState> nodes, SyncStateData sets) {
 
     /** Asks the client's NameServers, and the other nodes that those name. */
     static NodeStates ask(AdminClient admin, Fanout fanout) {
-        var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
         SortedMap<String, NodeState> states = new TreeMap<>();
-        Consumer<List<String>> ask =
-                addresses ->
-                        fanout.each(addresses, it -> Asked.of(it, () -> inspections.nodeAt(it)))
-                                .forEach(
-                                        it ->
-                                                it.answer()
-                                                        .ifPresent(
-                                                                one ->
-                                                                        states.put(
-                                                                                one.name(), one)));
-        List<String> given = admin.nameServers().addresses();
-        ask.accept(given);
-        ask.accept(
-                NodeLayout.absentFrom(List.copyOf(states.values())).stream()
-                        .map(ClusterPlan::nameServerOf)
-                        .filter(it -> !given.contains(it))
-                        .toList());
+        new ClusterSurvey(admin, fanout).nodes().forEach(it -> states.put(it.name(), it));
         return new NodeStates(List.copyOf(states.values()), NONE.sets);
     }
 

@@ -111,14 +111,23 @@ public final class ClusterSurvey {
         if (Plan.newestOf(nodes)
                 .filter(it -> !it.isDone())
                 .isPresent()) { // only one node knows the progress
-            otherNodes(new Registry(List.of()), nodes)
-                    .forEach(it -> it.answer().ifPresent(nodes::add));
+            otherNodes(List.of(), nodes).forEach(it -> it.answer().ifPresent(nodes::add));
         }
         Optional<NodeLayout> found =
                 NodeLayout.of(nodes, listed)
                         .or(() -> Optional.ofNullable(layout).flatMap(Looked::layout));
         layout = new Looked(found, clock.nanoTime());
         return found;
+    }
+
+    /** Asks the client's NameServers once, and the other nodes that those name. It needs no user. */
+    public List<NodeState> nodes() {
+        List<String> given = client.nameServers().addresses();
+        var answers = fanout.each(given, it -> Asked.of(it, () -> inspections.nodeAt(it)));
+        List<NodeState> nodes = new ArrayList<>();
+        answers.forEach(it -> it.answer().ifPresent(nodes::add));
+        otherNodes(answers, nodes).forEach(it -> it.answer().ifPresent(nodes::add));
+        return nodes;
     }
 
     /** Takes one or two requests to each broker, in parallel. */
@@ -245,7 +254,7 @@ public final class ClusterSurvey {
         fanout.each(gone, it -> it.thenIfAnswered(() -> inspections.nodeAt(it.server())))
                 .forEach(it -> it.answer().ifPresent(nodes::add));
         Map<String, String> silentNodes = new HashMap<>();
-        for (Asked<NodeState> other : otherNodes(listed, nodes)) {
+        for (Asked<NodeState> other : otherNodes(listed.answers(), nodes)) {
             other.answer().ifPresent(nodes::add);
             if (other.isSilent()) {
                 silentNodes.put(NodeLayout.hostOf(other.server()), other.problem());
@@ -276,14 +285,14 @@ public final class ClusterSurvey {
     }
 
     /** Asks the nodes that these name. The client may have been given only some of the NameServers. */
-    private List<Asked<NodeState>> otherNodes(Registry registry, List<NodeState> known) {
+    private <T> List<Asked<NodeState>> otherNodes(List<Asked<T>> earlier, List<NodeState> known) {
         List<String> addresses =
                 NodeLayout.absentFrom(known).stream().map(ClusterPlan::nameServerOf).toList();
         return fanout.each(
                 addresses,
                 address -> {
                     Supplier<NodeState> question = () -> inspections.nodeAt(address);
-                    return registry.answers().stream()
+                    return earlier.stream()
                             .filter(it -> it.server().equals(address))
                             .findAny()
                             .map(it -> it.thenIfAnswered(question))
