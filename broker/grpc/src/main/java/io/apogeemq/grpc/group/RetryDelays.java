@@ -62,8 +62,9 @@ public final class RetryDelays {
 
     /** The exact delay after a failed attempt. The first attempt is 1. */
     public static long millisAfter(int attempt, GroupRetryPolicy policy) {
-        List<Long> millis = millisOf(policy);
-        return millis.get(Math.min(attempt, millis.size()) - 1);
+        List<Long> usual = GroupRetryPolicy.USUAL_MILLIS;
+        long usualMillis = usual.get(Math.min(attempt, usual.size()) - 1);
+        return bounded(policy.ownDelayMillis(attempt - 1).orElse(usualMillis));
     }
 
     /** The last one repeats. A whole factor reaches the longest delay within 27 steps. */
