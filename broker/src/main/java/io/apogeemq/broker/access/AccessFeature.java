@@ -36,15 +36,11 @@ import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.guard.AdministratorVersions;
 import io.apogeemq.remoting.server.AccessRequests;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -160,23 +156,8 @@ public final class AccessFeature {
     }
 
     /** Equal on brokers that agree in the rules which don't travel in the log. */
-    public String digest() {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update((byte) (config.isEnabled() ? 1 : 0));
-            for (AclFile file : directory.view().files()) {
-                digest.update(
-                        AclFileWriter.write(
-                                new AclFile(
-                                        file.path(),
-                                        file.whiteAddresses(),
-                                        file.accounts(),
-                                        DataVersion.NONE)));
-            }
-            return HexFormat.of().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime refuses SHA-256", e);
-        }
+    public AccessDigest digest() {
+        return new AccessDigest(config, directory.view().files());
     }
 
     /** Declares the changes that RocketMQ's mqadmin also sends to slaves. */

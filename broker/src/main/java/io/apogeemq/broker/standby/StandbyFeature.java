@@ -124,15 +124,15 @@ public final class StandbyFeature {
 
     private void show(RemotingCommand request, Reply reply) {
         requireMasterOfSite();
-        String digest = request.fields().stringOr(StandbyWatch.DIGEST_FIELD, "");
+        Optional<Boolean> isEqual = access.digest().answer(request, reply.rights());
         if (request.fields().booleanOr(SiteStatus.NAMES_FIELD, false)) {
             String names = String.join(";", active.brokerNames());
             reply.succeed(out -> out.put(SiteStatus.NAMES_FIELD, names), status().toJson());
-        } else if (digest.isEmpty()) {
+        } else if (isEqual.isEmpty()) {
             reply.succeedWith(status());
         } else {
-            boolean isEqual = digest.equals(access.digest());
-            reply.succeed(out -> out.put(StandbyWatch.EQUAL_FIELD, isEqual), status().toJson());
+            reply.succeed(
+                    out -> out.put(StandbyWatch.EQUAL_FIELD, isEqual.get()), status().toJson());
         }
     }
 

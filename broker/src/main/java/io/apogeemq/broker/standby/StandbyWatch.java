@@ -1,11 +1,13 @@
 package io.apogeemq.broker.standby;
 
+import io.apogeemq.broker.access.AccessDigest;
 import io.apogeemq.broker.access.AccessFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.replication.Follower;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.store.MessageStore;
@@ -24,9 +26,7 @@ import java.util.stream.Stream;
  * <p>Threads: any that may wait for the disk; {@link #check} also waits for the network.
  */
 final class StandbyWatch {
-    /** The fields of GET_SITE_STATUS by which two sites compare their ACL files. */
-    static final String DIGEST_FIELD = "accessDigest";
-
+    /** The field of GET_SITE_STATUS that answers an {@link AccessDigest}. */
     static final String EQUAL_FIELD = "accessEqual";
 
     private static final long FRESH_MILLIS = Duration.ofSeconds(1).toMillis();
@@ -88,7 +88,12 @@ final class StandbyWatch {
 
     /** The status of the other site's master. */
     SiteStatus ask(String address) throws IOException {
-        Response answer = active.status(address, out -> out.put(DIGEST_FIELD, access.digest()));
+        AccessDigest digest = access.digest();
+        Optional<CommandHeader> keyed = digest.keyed();
+        Response answer = active.status(address, keyed.orElseGet(digest::plain));
+        if (keyed.isPresent() && !answer.fields().has(EQUAL_FIELD)) {
+            answer = active.status(address, digest.plain());
+        }
         SiteStatus other = SiteStatus.fromJson(answer.body());
         isAccessEqual = answer.fields().booleanOr(EQUAL_FIELD, true);
         masterEnd = other.logEnd();

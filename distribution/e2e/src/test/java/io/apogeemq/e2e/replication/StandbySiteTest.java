@@ -236,6 +236,23 @@ class StandbySiteTest extends TwoSites {
         assertContains("000504x", truncated("east/a"));
     }
 
+    /** Such a master ignores the HMAC, as one of 0.6.0 does. */
+    @Test
+    void aMasterWithoutTheServersSecretStillComparesTheRules() throws IOException {
+        east.start(
+                "a",
+                secured(
+                        "east",
+                        "",
+                        "innerClientAuthenticationCredentials=",
+                        "trustedServerAddresses=127.0.0.1"));
+        String open = RequestCode.GET_SITE_STATUS + "," + RequestCode.PROMOTE_STANDBY;
+        BrokerServer b = west.start("b", secured("west", open, standby()));
+        until(() -> following(b).isConnected());
+
+        until(() -> failure(west, "standbyPromote", "-b", b.address()).contains("ACL files"));
+    }
+
     @Test
     void aStandbyWithOtherKeysOrRulesSaysSoAndIsNotPromoted() throws IOException {
         String open = RequestCode.GET_SITE_STATUS + "," + RequestCode.PROMOTE_STANDBY;
