@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
  * By what right a broker is the master.
  *
  * @param epoch number of its term; 0 if its configuration says so
- * @param reason for operators
+ * @param reason why it was elected, if it was
  * @param isClean whether it is known to have all that earlier masters have shown
  * @param others ids of the other in-sync members: only the controller can release the master from
  *     waiting for them
@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
  */
 public record Leadership(
         int epoch,
-        String reason,
+        ElectionReason reason,
         boolean isClean,
         Set<Long> others,
         BooleanSupplier isCurrent,
@@ -28,13 +28,7 @@ public record Leadership(
     /** The configuration makes this broker the master. */
     public static final Leadership CONFIGURED =
             new Leadership(
-                    0,
-                    "its configuration says so",
-                    false,
-                    Set.of(),
-                    () -> true,
-                    () -> false,
-                    () -> {});
+                    0, ElectionReason.UNKNOWN, false, Set.of(), () -> true, () -> false, () -> {});
 
     public Leadership {
         others = Set.copyOf(others);
@@ -57,8 +51,12 @@ public record Leadership(
 
     /** Whether its election has accepted a loss of confirmed messages. */
     public boolean isForced() {
-        return reason.equals(ElectionReason.FORCED.text())
-                || reason.equals(ElectionReason.UNCLEAN.text());
+        return reason == ElectionReason.FORCED || reason == ElectionReason.UNCLEAN;
+    }
+
+    /** The reason, for operators. */
+    public String reasonText() {
+        return isElected() ? reason.text() : "its configuration says so";
     }
 
     /** Whether a controller has elected this master. */

@@ -480,7 +480,7 @@ public final class RoleKeeper implements AutoCloseable {
         broker.lead(
                 new Leadership(
                         epoch,
-                        elected.reason().text(),
+                        elected.reason(),
                         isClean,
                         now.slaves(),
                         () -> hasLease(epoch),

@@ -184,7 +184,7 @@ final class InSyncSet implements Replicas, Slaves {
         this.hasEnded = hasEnded;
         this.clock = clock;
         this.slow = new SlowSlaves(clock);
-        this.lastChange = new LastChange(clock, "became the master: " + leadership.reason());
+        this.lastChange = new LastChange(clock, "became the master: " + leadership.reasonText());
 
         grant(leadership.others());
     }
@@ -537,7 +537,7 @@ final class InSyncSet implements Replicas, Slaves {
         long logEnd = store.offsets().max();
         List<HaStatus.Replica> all = replicas.stream().map(it -> it.status(logEnd)).toList();
         int counted = (int) all.stream().filter(HaStatus.Replica::isInSync).count();
-        String state = state() + "; master because " + leadership.reason();
+        String state = state() + "; master because " + leadership.reasonText();
         return new HaStatus(
                 true,
                 logEnd,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreFixture;
@@ -226,7 +227,13 @@ class InSyncSetTest {
                         2,
                         false,
                         new Leadership(
-                                1, "elected", true, Set.of(1L), () -> true, () -> false, () -> {}));
+                                1,
+                                ElectionReason.FIRST,
+                                true,
+                                Set.of(1L),
+                                () -> true,
+                                () -> false,
+                                () -> {}));
         set.remove(joined(set, 1), "closed");
         clock.advance(ReplicationConfig.SILENCE);
         long end = append();
@@ -324,7 +331,14 @@ class InSyncSetTest {
         return set(
                 1,
                 false,
-                new Leadership(1, "elected", true, others, () -> hasLease, () -> false, () -> {}));
+                new Leadership(
+                        1,
+                        ElectionReason.FIRST,
+                        true,
+                        others,
+                        () -> hasLease,
+                        () -> false,
+                        () -> {}));
     }
 
     private InSyncSet set(int minCopies, boolean mayDegrade, Leadership leadership) {
