@@ -268,15 +268,12 @@ public final class Follower implements AutoCloseable {
         if (verdict == Truncation.Verdict.ALLOWED) {
             return;
         }
-        String lacks = "master '" + next.address() + "' lacks ";
         if (verdict == Truncation.Verdict.NO_ROOM_FOR_COPY) {
             // A replica deletes nothing by itself, so the room would never come.
             store.retention().makeRoomBelow(Math.min(from, link.masterStart()));
             throw new IOException(
-                    lacks
-                            + "'"
-                            + (end - from)
-                            + "' bytes of this log. Make room for their copy, which needs ten times as much free disk space");
+                    "master '%s' lacks '%s' bytes of this log. Make room for their copy, which needs ten times as much free disk space"
+                            .formatted(next.address(), end - from));
         }
         shared.clear(); // or this log would go when the master's retention has passed it
         String choice =
@@ -291,13 +288,13 @@ public final class Follower implements AutoCloseable {
                                         : "delete '" + file.path() + "'")
                                 + ", and start it";
         throw new IOException(
-                lacks
-                        + "confirmed messages, from offset '"
-                        + from
-                        + "' to '"
-                        + confirmedEnd
-                        + "'. "
-                        + choice);
+                "master '%s' %s, from offset '%s' to '%s'. %s"
+                        .formatted(
+                                next.address(),
+                                HaStatus.LACKS_CONFIRMED,
+                                from,
+                                confirmedEnd,
+                                choice));
     }
 
     /** A standby gets only confirmed bytes. The offset itself may be the end of a filler. */

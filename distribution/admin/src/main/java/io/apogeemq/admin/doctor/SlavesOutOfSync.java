@@ -101,7 +101,7 @@ final class SlavesOutOfSync implements Check {
         // A tail with only changes of tables keeps a slave from following too, but is no loss.
         if (slaves.stream()
                 .flatMap(it -> it.replication().answer().stream())
-                .anyMatch(it -> it.state().contains("lacks confirmed messages"))) {
+                .anyMatch(it -> it.state().contains(HaStatus.LACKS_CONFIRMED))) {
             finding.command("salvage", "-c", master.node().cluster());
         }
         findings.add(finding);

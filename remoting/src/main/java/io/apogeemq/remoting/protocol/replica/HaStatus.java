@@ -32,6 +32,8 @@ public record HaStatus(
         int epoch,
         String lastChange)
         implements JsonBody {
+    /** In the state of a slave that keeps what its master has lost. Tools of all releases look for it. */
+    public static final String LACKS_CONFIRMED = "lacks confirmed messages";
 
     /**
      * A connected replica.
