@@ -101,6 +101,24 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
      */
     record Node(ConfigValues settings, Optional<String> model) {}
 
+    /**
+     * What all terms of a broker share.
+     *
+     * @param node present if the broker runs on a node
+     * @param store open, but without new messages until {@link BrokerTerm#start}
+     * @param elected if a controller elects the master
+     * @param roles takes a role that an operator sets
+     */
+    record ProcessParts(
+            Optional<Node> node,
+            MemberStore store,
+            UserSources users,
+            BrokerStats counters,
+            VitalsRequests vitals,
+            Optional<ElectedMember> elected,
+            RoleChange.Broker roles,
+            Machine machine) {}
+
     private final FlowFeature flow;
     private final FeatureHost host;
     private final StateFeature state;
@@ -123,39 +141,31 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     /**
      * Builds the features without serving yet.
      *
-     * @param node present if the broker runs on a node
-     * @param store open, but without new messages until {@link #start}
      * @param leadership by what right a master is the master
-     * @param election if a controller elects the master
      * @param storeChanges for a replica whose log differs from its master's
      * @param duty whether a master is a standby, or was one until now
-     * @param roles takes a role that an operator sets
      * @param before a slave's term over the same store, after its {@link #leave}
      * @param openPorts if the last term has left them open
      */
     BrokerTerm(
+            ProcessParts process,
             BrokerConfig inRole,
-            Optional<Node> node,
-            MemberStore store,
-            UserSources users,
-            BrokerStats counters,
-            VitalsRequests vitals,
             Leadership leadership,
-            Optional<Election> election,
-            Optional<Relay> relay,
-            StoreChanges storeChanges,
             Site.Duty duty,
+            StoreChanges storeChanges,
             SiteChanges siteChanges,
-            RoleChange.Broker roles,
             Optional<BrokerTerm> before,
-            Optional<ClientPorts> openPorts,
-            Machine machine) {
+            Optional<ClientPorts> openPorts) {
+        Optional<Node> node = process.node();
+        MemberStore store = process.store();
+        Optional<Election> election = process.elected().map(ElectedMember::election);
+        Optional<Relay> relay = process.elected().map(ElectedMember::relay);
         config = inRole;
         isElected = election.isPresent();
         LiveConfig live =
                 before.isPresent()
                         ? before.get().host.live()
-                        : new LiveConfig(config.values(), config.file(), machine.clock());
+                        : new LiveConfig(config.values(), config.file(), process.machine().clock());
         live.replace(config.values());
         live.onChange(() -> change(inRole.with(live.values()))); // before the listeners of features
         host =
@@ -167,7 +177,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         () -> config.registration().nameServers(),
                         duty.isStandby(),
                         before.map(it -> it.host),
-                        machine);
+                        process.machine());
         try {
             openPorts.ifPresent(it -> it.bequeath(host));
             limitMessageSize(); // a store that was opened again has the limit of the start
@@ -183,7 +193,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                     new AccessFeature(
                             host,
                             state,
-                            users,
+                            process.users(),
                             config.bindAddress(),
                             this::followedMaster,
                             gate::isOpen);
@@ -196,7 +206,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                                                     host, state, site, it, store.isRestored()));
             Runnable takeSettings = () -> stored.ifPresent(StoredSettings::follow);
             var fence = new SiteFence(host, site, siteChanges);
-            var stats = new StatsFeature(host, state, counters);
+            var stats = new StatsFeature(host, state, process.counters());
             var topics =
                     new TopicFeature(
                             host,
@@ -305,11 +315,11 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
             new StorageFeature(host);
-            new VitalsFeature(host, vitals);
+            new VitalsFeature(host, process.vitals());
             new LossFeature(host, stats);
             new SalvageFeature(core, site, follower, changeAcks);
             new BudgetFeature(core, broadcasts);
-            new ReconfigureFeature(core, follower, stored, roles);
+            new ReconfigureFeature(core, follower, stored, process.roles());
             new StatusFeature(core, delays, follower);
             var lag = new LagFeature(core, delays);
             var inspect = new InspectFeature(core, flow, pulls, pops, lag, letters, subscriptions);

@@ -7,6 +7,7 @@ import io.apogeemq.broker.access.UserSources;
 import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.config.RetentionKeys;
+import io.apogeemq.broker.config.reconfigure.RoleChange;
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.failover.NodeSeat;
 import io.apogeemq.broker.failover.RoleKeeper;
@@ -68,10 +69,7 @@ final class Roles implements AutoCloseable {
 
     private final BrokerConfig config; // as at the start
     private final Machine machine;
-    private final UserSources users;
-    private final VitalsRequests vitals;
-    private final Optional<BrokerTerm.Node> node;
-    private final BrokerStats counters;
+    private final BrokerTerm.ProcessParts process;
     private final MemberStore store;
     private final Leadership byConfiguration;
     private final Optional<ElectedMember> elected;
@@ -96,9 +94,6 @@ final class Roles implements AutoCloseable {
             StoreFiles files,
             Machine machine) {
         this.config = config;
-        this.users = users;
-        this.vitals = vitals;
-        this.node = seat.map(it -> new BrokerTerm.Node(it.settings(), it.model()));
         this.machine = machine;
         this.store = new MemberStore(config.member(), files, new Arrivals(), machine);
         this.byConfiguration = Leadership.CONFIGURED.telling(store::markReplicated);
@@ -111,7 +106,12 @@ final class Roles implements AutoCloseable {
         store.otherMembers().use(this::membersNow);
         elected.ifPresent(it -> store.otherMembers().use(it.epochs(), it::startingMembers));
         this.roleThread = machine.loop("role", this::turn, this::roleThreadFailed);
-        this.counters = new BrokerStats(config.identity().clusterName(), machine.clock());
+        var node = seat.map(it -> new BrokerTerm.Node(it.settings(), it.model()));
+        var counters = new BrokerStats(config.identity().clusterName(), machine.clock());
+        RoleChange.Broker roles = (kind, id) -> assign(new Role(kind, id, byConfiguration));
+        this.process =
+                new BrokerTerm.ProcessParts(
+                        node, store, users, counters, vitals, elected, roles, machine);
     }
 
     private OtherMembers.Current membersNow() {
@@ -322,22 +322,7 @@ final class Roles implements AutoCloseable {
             Site.Duty duty) {
         var changes = new Changes();
         return new BrokerTerm(
-                inRole,
-                node,
-                store,
-                users,
-                counters,
-                vitals,
-                leadership,
-                elected.map(ElectedMember::election),
-                elected.map(ElectedMember::relay),
-                changes,
-                duty,
-                changes,
-                (kind, id) -> assign(new Role(kind, id, byConfiguration)),
-                before,
-                openPorts(),
-                machine);
+                process, inRole, leadership, duty, changes, changes, before, openPorts());
     }
 
     /** Passes new messages to the current term. On the dispatch thread, or an io thread. */
