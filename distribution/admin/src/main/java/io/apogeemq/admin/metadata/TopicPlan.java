@@ -136,7 +136,7 @@ final class TopicPlan {
                             + attributes.get(key)
                             + " would drop what it holds",
                     "updateTopic",
-                    options(set, wanted) + " -a +" + key + "=" + attributes.get(key));
+                    "-b " + set.address() + " -a +" + key + "=" + attributes.get(key));
             attributes.compute(key, (same, value) -> old.attributes().get(key));
         }
         for (Attribute<?> attribute : TopicAttributes.SCHEMA.all()) {
@@ -162,7 +162,7 @@ final class TopicPlan {
             leave(
                     keeps + ", because fewer would hide messages",
                     "updateTopic",
-                    options(set, resized));
+                    "-b " + set.address() + " -w " + queues);
         } else if (queues > old.writeQueueNums()) {
             if (!Placement.needsOneSet(old)
                     && !Placement.needsOneSet(declared)
@@ -225,17 +225,6 @@ final class TopicPlan {
                                     .formatted(reserved.toHours()));
         }
         plan.put(set.address(), wanted);
-    }
-
-    /** updateTopic resets what it is not given. */
-    private static String options(ReplicaSet set, TopicConfig topic) {
-        return "-b %s -r %d -w %d -p %d%s"
-                .formatted(
-                        set.address(),
-                        topic.readQueueNums(),
-                        topic.writeQueueNums(),
-                        topic.perm(),
-                        topic.order() ? " -o true" : "");
     }
 
     private void leave(String what, String command, String options) {
