@@ -27,6 +27,7 @@
             <includes>
                 <include>README.md</include>
                 <include>CHANGELOG.md</include>
+                <include>LICENSE</include>
             </includes>
             <fileMode>0644</fileMode>
         </fileSet>
@@ -64,10 +65,6 @@
         </fileSet>
     </fileSets>
     <files>
-        <file>
-            <source>LICENSE</source>
-            <fileMode>0644</fileMode>
-        </file>
         <file>
             <source>${project.build.directory}/notices/THIRD-PARTY.txt</source>
             <fileMode>0644</fileMode>
