@@ -73,7 +73,6 @@ final class ReplicaConnection implements AutoCloseable {
     private long lastSentNanos;
     private long limit; // a standby gets the log up to there
     private long limitMillis; // all that was confirmed before lies below the limit; 0: not known
-    private boolean looksSoon; // the sender wakes by itself in time to send the confirmation
     private volatile boolean isAtEnd; // so what is unsent is new, and in the page cache
     private volatile long sentEnd;
 
@@ -298,7 +297,7 @@ final class ReplicaConnection implements AutoCloseable {
             }
             sendSlice(false);
             isAtEnd = next == store.replicaLog().writtenOffset();
-            return isAtEnd && (!isOurs || confirmDeadline.set() || looksSoon);
+            return isAtEnd && (!isOurs || confirmDeadline.set());
         } catch (IOException e) {
             isAtEnd = false;
             return false; // the sender meets the same error, and ends the connection
@@ -402,8 +401,7 @@ final class ReplicaConnection implements AutoCloseable {
                         + (isNews ? ConfirmDeadline.NANOS : ReplicationConfig.HEARTBEAT.toNanos())
                         - clock.nanoTime();
         if (wait > 0) { // looks for the confirmation, which saves a wake-up for each report
-            looksSoon = confirms && sentConfirmed < next;
-            return looksSoon ? Math.min(wait, ConfirmDeadline.NANOS) : wait;
+            return confirms && sentConfirmed < next ? Math.min(wait, ConfirmDeadline.NANOS) : wait;
         }
         prepareHeader(0);
         link.write(header, NOTHING);

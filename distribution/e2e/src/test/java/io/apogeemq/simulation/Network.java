@@ -14,8 +14,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /**
@@ -192,7 +194,7 @@ final class Network {
         private final Inbox<ByteBuffer> inbox = new Inbox<>();
         private final Deque<Piece> underWay = new ArrayDeque<>();
         private Socket other;
-        private boolean readsWait = true;
+        private ScheduledExecutorService ioThread; // null: reads wait
 
         private Socket(SimulatedProcess process) {
             this.process = process;
@@ -253,7 +255,7 @@ final class Network {
 
         @Override
         public int read(ByteBuffer into) throws IOException {
-            if (!readsWait && inbox.items().isEmpty() && !inbox.isClosed()) {
+            if (ioThread != null && inbox.items().isEmpty() && !inbox.isClosed()) {
                 return 0;
             }
             inbox.await(process);
@@ -298,6 +300,9 @@ final class Network {
         /** Now and then the socket has room for only a part. */
         @Override
         public void offer(ByteBuffer first, ByteBuffer second) throws IOException {
+            if (!hasEpoll()) {
+                return;
+            }
             int all = first.remaining() + second.remaining();
             int taken = time.oneIn(10) ? time.random().nextInt(all) : all;
             ByteBuffer head = take(first, Math.min(taken, first.remaining()));
@@ -312,14 +317,23 @@ final class Network {
             return part;
         }
 
-        /** Some links keep a thread for reading, as those without epoll do. */
+        /** Some links leave all work to threads of their own, as {@code SocketLink} does. */
+        private boolean hasEpoll() {
+            return port % 3 != 0;
+        }
+
+        @Override
+        public Optional<ScheduledExecutorService> ioThread() {
+            return Optional.ofNullable(ioThread);
+        }
+
         @Override
         public boolean readOnIoThread(Runnable reader) {
-            if (port % 3 == 0) {
+            if (!hasEpoll()) {
                 return false;
             }
-            readsWait = false;
             SimulatedThread thread = process.nextIoThread();
+            ioThread = new SimulatedExecutor(process, () -> thread);
             inbox.onChange(() -> callWhileReadable(thread, reader));
             callWhileReadable(thread, reader);
             return true;
