@@ -53,6 +53,7 @@ public final class LogFollower {
 
     private ByteBuffer bytes = ByteBuffer.allocateDirect(DEFAULT_BYTES); // from the log's end on
     private int length; // received, not in the log yet
+    private int smallReceives; // since a large buffer was last needed
     private int fillerBytes; // of the filler that is next; 0: none
     private boolean isSearching; // for the next record behind a damaged one
     private int verifiedTo; // records of a batch before this position are verified
@@ -114,16 +115,26 @@ public final class LogFollower {
     private void receive(ByteBuffer input, int left) {
         if (length == bytes.capacity()) {
             resize(2 * length);
-        } else if (length == 0 && bytes.capacity() > DEFAULT_BYTES) {
-            resize(DEFAULT_BYTES);
+        } else if (bytes.capacity() > DEFAULT_BYTES) {
+            shrinkIfIdle();
         }
-        int more = Math.min(input.remaining(), Math.min(bytes.capacity(), left) - length);
+        int wanted = length < DEFAULT_BYTES ? DEFAULT_BYTES : bytes.capacity();
+        int more = Math.min(input.remaining(), Math.min(wanted, left) - length);
         bytes.put(length, input, input.position(), more);
         input.position(input.position() + more);
         length += more;
     }
 
+    /** Not after each large record or batch: the buffers that are given up stay in memory until the next collection. */
+    private void shrinkIfIdle() {
+        smallReceives = length < DEFAULT_BYTES ? smallReceives + 1 : 0;
+        if (smallReceives >= WriteBuffer.IDLE_WRITES) {
+            resize(DEFAULT_BYTES);
+        }
+    }
+
     private void resize(int capacity) {
+        smallReceives = 0;
         ByteBuffer other = ByteBuffer.allocateDirect(capacity);
         other.put(0, bytes, 0, length);
         bytes = other;

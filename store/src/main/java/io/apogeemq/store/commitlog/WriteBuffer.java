@@ -47,7 +47,7 @@ final class WriteBuffer {
     /** Whether this many bytes fit; an empty buffer grows to any record size. */
     boolean hasRoom(int more) {
         if (length == 0 && more > bytes.capacity()) {
-            bytes = ByteBuffer.allocateDirect(more);
+            bytes = ByteBuffer.allocateDirect(more + more / 4); // the next may be a little larger
         }
         return length == 0 || length + more <= DEFAULT_BYTES;
     }

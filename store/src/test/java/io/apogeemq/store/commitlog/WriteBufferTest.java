@@ -32,6 +32,11 @@ class WriteBufferTest {
         assertTrue(buffer.bytes().capacity() < LARGE);
     }
 
+    @Test
+    void growsInStepsWhileRecordsGrowSlowly() {
+        assertSame(write(LARGE + 1), write(LARGE + 100_000));
+    }
+
     private void writeSmall(int times) {
         for (int i = 0; i < times; i++) {
             write(SMALL);

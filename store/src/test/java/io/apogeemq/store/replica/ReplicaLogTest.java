@@ -27,6 +27,8 @@ import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,6 +68,35 @@ class ReplicaLogTest {
         awaitDispatched(replica);
         assertEquals(List.of("one"), bodies(replica, "t", 0, 0));
         assertEquals(List.of("two"), bodies(replica, "t", 1, 0));
+    }
+
+    /** Only a collection frees direct memory, and a replica causes few. */
+    @Test
+    void takesNoNewMemoryForEachLargeRecord() throws IOException {
+        close();
+        master = open(withLargeFiles("large-master")).start();
+        replica = open(withLargeFiles("large-replica"));
+        replica.follow();
+        replica.start();
+        BufferPoolMXBean direct =
+                ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                        .filter(pool -> pool.getName().equals("direct"))
+                        .findAny()
+                        .orElseThrow();
+
+        int growths = 0;
+        for (int i = 0; i < 40; i++) {
+            append(master, "t", 0, "x".repeat(150_000));
+            long before = direct.getMemoryUsed();
+            copy(64 * 1024);
+            growths += direct.getMemoryUsed() - before >= 150_000 ? 1 : 0;
+        }
+
+        assertTrue(growths < 30, growths + " of 40"); // other tests share the JVM
+    }
+
+    private StoreConfig withLargeFiles(String name) {
+        return config(root.resolve(name)).toBuilder().sizes(8 << 20, 1000, 200_000).build();
     }
 
     @Test
