@@ -41,9 +41,19 @@ public final class Subscriptions {
                     false);
         }
         TagExpression tags = tags(filter);
+        if (tags.matchesAll()) {
+            return new SubscriptionData(
+                    topic,
+                    SubscriptionData.ALL,
+                    SubscriptionData.TAG,
+                    version,
+                    Set.of(),
+                    Set.of(),
+                    false);
+        }
         return new SubscriptionData(
                 topic,
-                tags.matchesAll() ? SubscriptionData.ALL : filter.getExpression(),
+                filter.getExpression(),
                 SubscriptionData.TAG,
                 version,
                 new LinkedHashSet<>(tags.tags()),

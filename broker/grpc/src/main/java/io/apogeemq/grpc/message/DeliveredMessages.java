@@ -14,6 +14,7 @@ import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.Priority;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.grpc.call.Client;
+import io.netty.util.concurrent.FastThreadLocal;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Gives stored messages the form that SDKs read. Source: gRPC spec, "ReceiveMessage".
  *
- * <p>Threads: confined to its creator.
+ * <p>Threads: safe for any thread.
  */
 public final class DeliveredMessages {
     /** Remoting producers compress before the limit applies, so their bodies may be larger. */
@@ -30,15 +31,16 @@ public final class DeliveredMessages {
 
     private static final HexFormat DIGITS = HexFormat.of().withUpperCase();
 
-    private final MessageDigest md5; // SDKs spell CRC32 in three ways
+    /** SDKs spell CRC32 in three ways. */
+    private static final FastThreadLocal<MessageDigest> MD5 =
+            new FastThreadLocal<>() {
+                @Override
+                protected MessageDigest initialValue() throws NoSuchAlgorithmException {
+                    return MessageDigest.getInstance("MD5");
+                }
+            };
 
-    public DeliveredMessages() {
-        try {
-            this.md5 = MessageDigest.getInstance("MD5");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has MD5", e);
-        }
-    }
+    private DeliveredMessages() {}
 
     /** The body as it was before it was compressed; see {@link Bodies}. */
     public static CompletableFuture<ByteString> plainBody(
@@ -53,7 +55,7 @@ public final class DeliveredMessages {
      * @param topic as the client has named it
      * @param system has what belongs to this delivery, such as the receipt
      */
-    public Message of(
+    public static Message of(
             MessageExt stored,
             ByteString plainBody,
             Resource topic,
@@ -62,14 +64,16 @@ public final class DeliveredMessages {
     }
 
     /** The same with the body still compressed. Apache's proxy calls every format GZIP. */
-    public Message packed(MessageExt stored, Resource topic, SystemProperties.Builder system) {
+    public static Message packed(
+            MessageExt stored, Resource topic, SystemProperties.Builder system) {
         ByteString body = UnsafeByteOperations.unsafeWrap(stored.body());
         return withBody(stored, body, topic, system.setBodyEncoding(Encoding.GZIP));
     }
 
-    private Message withBody(
+    private static Message withBody(
             MessageExt stored, ByteString body, Resource topic, SystemProperties.Builder system) {
         Message.Builder message = Message.newBuilder().setTopic(topic).setBody(body);
+        MessageDigest md5 = MD5.get();
         md5.update(body.asReadOnlyByteBuffer());
         system.setMessageId(stored.msgId())
                 .setMessageType(type(stored.properties()))

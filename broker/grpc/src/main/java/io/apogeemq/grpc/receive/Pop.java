@@ -24,13 +24,14 @@ import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.lite.PopLiteRequestHeader;
 import io.apogeemq.remoting.protocol.pop.NotificationRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A ReceiveMessage request that has passed the checks.
  *
  * @param isHeld whether the master renews the lease while the client is connected
  * @param isConcurrent whether its settings may have told the client to consume without order
- * @param waitMillis as the client asks; the call's deadline may come first
+ * @param waitEndNanos as the client asks; the call's deadline may come first
  */
 record Pop(
         String group,
@@ -41,7 +42,7 @@ record Pop(
         long invisibleMillis,
         boolean isHeld,
         boolean isConcurrent,
-        long waitMillis,
+        long waitEndNanos,
         String attemptId,
         Starts starts) {
     private static final long HELD_MILLIS = 60_000;
@@ -89,9 +90,15 @@ record Pop(
                 request.getAutoRenew(),
                 !client.isFifo()
                         .orElse(!client.sdk().has(ClientQuirk.SDK_RECEIVES_APART_FROM_SETTINGS)),
-                Math.min(waitMillis, MAX_WAIT_MILLIS),
+                System.nanoTime()
+                        + TimeUnit.MILLISECONDS.toNanos(Math.min(waitMillis, MAX_WAIT_MILLIS)),
                 request.getAttemptId(),
                 client.starts());
+    }
+
+    /** Negative when the wait is over. */
+    long waitLeftMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(waitEndNanos - System.nanoTime());
     }
 
     /** The request for the master, whose wait ends in time for the call. */

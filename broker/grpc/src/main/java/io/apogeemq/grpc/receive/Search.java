@@ -1,7 +1,6 @@
 package io.apogeemq.grpc.receive;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import apache.rocketmq.v2.Code;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -63,7 +62,6 @@ final class Search {
     private final Call call;
     private final Pop pop;
     private final SubscriptionGroupConfig group;
-    private final long waitEndNanos;
     private final BiConsumer<Target, RemotingCommand> take;
     private final Watches watches;
     private final CompletableFuture<Outcome> result = new CompletableFuture<>();
@@ -83,12 +81,10 @@ final class Search {
             Call call,
             Pop pop,
             SubscriptionGroupConfig group,
-            long waitEndNanos,
             BiConsumer<Target, RemotingCommand> take) {
         this.call = call;
         this.pop = pop;
         this.group = group;
-        this.waitEndNanos = waitEndNanos;
         this.take = take;
         this.watches = call.client().watches();
     }
@@ -172,7 +168,7 @@ final class Search {
     /** While no master has answered, the call is held like any other. */
     private long millisLeft() {
         long ofCall = call.millisLeft() - Pop.MARGIN_MILLIS;
-        long ofWait = NANOSECONDS.toMillis(waitEndNanos - System.nanoTime());
+        long ofWait = pop.waitLeftMillis();
         return isAnyEmpty || ofWait > 0
                 ? Math.min(ofCall, ofWait + (openPops > 0 ? OVERTIME_MILLIS : 0))
                 : ofCall;

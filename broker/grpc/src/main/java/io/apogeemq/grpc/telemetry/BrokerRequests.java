@@ -166,8 +166,8 @@ public final class BrokerRequests {
         return DeliveredMessages.plainBody(client, stored, maxMessageBytes.getAsInt())
                 .thenApply(
                         body ->
-                                new DeliveredMessages()
-                                        .of(stored, body, topic, SystemProperties.newBuilder()));
+                                DeliveredMessages.of(
+                                        stored, body, topic, SystemProperties.newBuilder()));
     }
 
     private Client.Commands stream() {
