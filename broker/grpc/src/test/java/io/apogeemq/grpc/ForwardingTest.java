@@ -26,6 +26,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.Forwarded;
+import io.apogeemq.remoting.protocol.pop.FurtherAcks;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
@@ -76,6 +77,7 @@ class ForwardingTest {
     private final Queue<Consumer<Reply>> script = new ConcurrentLinkedQueue<>();
     private final List<Forwarded> senders = new CopyOnWriteArrayList<>();
     private final List<String> signers = new CopyOnWriteArrayList<>();
+    private final List<Long> further = new CopyOnWriteArrayList<>();
     private final AtomicInteger routeQuestions = new AtomicInteger();
     private volatile String master;
     private RemotingServer server;
@@ -211,6 +213,49 @@ class ForwardingTest {
     }
 
     @Test
+    void acknowledgementsOfOnePopShareARequest() {
+        script.add(reply -> reply.succeed(out -> out.put(FurtherAcks.DONE, 0b110)));
+
+        assertEquals(List.of(Code.OK, Code.OK, Code.OK), acknowledgeThree());
+        assertEquals(List.of(0b110L), further);
+    }
+
+    /** As a master of 0.6.0, or Apache's. */
+    @Test
+    void aMasterThatIgnoresFurtherAcknowledgementsGetsEachAlone() {
+        assertEquals(List.of(Code.OK, Code.OK, Code.OK), acknowledgeThree());
+        assertEquals(List.of(0b110L, 0L, 0L), further);
+    }
+
+    @Test
+    void aSharedAcknowledgementIsRepeatedWhole() {
+        script.add(reply -> reply.connection().close());
+        script.add(reply -> reply.succeed(out -> out.put(FurtherAcks.DONE, 0b010)));
+        script.add(reply -> reply.fail(ResponseCode.RECEIPT_EXPIRED, "too late"));
+
+        assertEquals(List.of(Code.OK, Code.OK, Code.INVALID_RECEIPT_HANDLE), acknowledgeThree());
+        assertEquals(List.of(0b110L, 0b110L, 0L), further);
+    }
+
+    @Test
+    void aRefusedAcknowledgementFailsNoOther() {
+        script.add(reply -> reply.fail(ResponseCode.RECEIPT_EXPIRED, "too late"));
+
+        assertEquals(List.of(Code.INVALID_RECEIPT_HANDLE, Code.OK, Code.OK), acknowledgeThree());
+    }
+
+    private List<Code> acknowledgeThree() {
+        AckMessageRequest.Builder request =
+                AckMessageRequest.newBuilder().setGroup(named("G")).setTopic(named("T"));
+        for (int offset = 7; offset < 10; offset++) {
+            request.addEntriesBuilder().setReceiptHandle("7 0 0 0 0 a 0 " + offset + " 0");
+        }
+        return stub().ackMessage(request.build()).getEntriesList().stream()
+                .map(it -> it.getStatus().getCode())
+                .toList();
+    }
+
+    @Test
     void aCancelledSendKeepsItsMemoryWhileItsMasterHasIt() {
         CompletableFuture<Reply> held = new CompletableFuture<>();
         script.add(held::complete);
@@ -247,6 +292,7 @@ class ForwardingTest {
 
     private void play(RemotingCommand request, Reply reply) {
         senders.add(Forwarded.read(request.fields()).orElseThrow());
+        further.add(request.fields().longOr(FurtherAcks.ASKED, 0));
         signers.add(request.fields().stringOr(RequestSignature.ACCESS_KEY, ""));
         Objects.requireNonNullElse(script.poll(), (Consumer<Reply>) ForwardingTest::succeed)
                 .accept(reply);

@@ -20,6 +20,7 @@ import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.BatchAckBody;
 import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeRequestHeader;
 import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeResponseHeader;
+import io.apogeemq.remoting.protocol.pop.FurtherAcks;
 import io.apogeemq.remoting.protocol.pop.Receipt;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.server.Reply;
@@ -65,11 +66,20 @@ final class ReceiptProcessor {
 
     void acknowledge(RemotingCommand request, Reply reply) {
         var header = AckMessageRequestHeader.read(request.fields(), groupOf(request, reply));
-        acknowledge(header, LiteReceiptHeader.liteTopicIn(request.fields()), reply, false);
+        acknowledge(
+                header,
+                LiteReceiptHeader.liteTopicIn(request.fields()),
+                request.fields().longOr(FurtherAcks.ASKED, 0),
+                reply,
+                false);
     }
 
     private void acknowledge(
-            AckMessageRequestHeader header, String channel, Reply reply, boolean mayBlock) {
+            AckMessageRequestHeader header,
+            String channel,
+            long further,
+            Reply reply,
+            boolean mayBlock) {
         Receipt receipt = parse(header.extraInfo());
         String topic = TopicMark.poppedTopic(header.consumerGroup(), header.topic());
 
@@ -83,7 +93,7 @@ final class ReceiptProcessor {
                         ? Validity.STALE
                         : acknowledge(queue, header.offset(), receipt.popTime(), mayBlock);
         if (validity == Validity.SHELVED) {
-            awaitShelf(reply, mayBlock, () -> acknowledge(header, channel, reply, true));
+            awaitShelf(reply, mayBlock, () -> acknowledge(header, channel, further, reply, true));
             return;
         }
         if (validity == Validity.VALID) {
@@ -122,8 +132,26 @@ final class ReceiptProcessor {
                 return;
             }
         }
-        stats.acknowledged(header.consumerGroup(), topic, 1);
-        reply.succeed();
+        long done = queue == null ? 0 : acknowledgeFurther(queue, receipt, further, reply);
+        stats.acknowledged(header.consumerGroup(), topic, 1 + Long.bitCount(done));
+        if (done == 0) {
+            reply.succeed();
+        } else {
+            reply.succeed(out -> out.put(FurtherAcks.DONE, done));
+        }
+    }
+
+    /** Returns the bits of the leases that it has ended. */
+    private long acknowledgeFurther(PopQueue queue, Receipt receipt, long bits, Reply reply) {
+        long done = 0;
+        for (long rest = bits; rest != 0; rest &= rest - 1) {
+            long offset = receipt.startOffset() + Long.numberOfTrailingZeros(rest);
+            if (queue.receipts().acknowledge(offset, receipt.popTime()) == Validity.VALID) {
+                note(Note.Kind.ACKNOWLEDGED, queue, offset, reply, 0);
+                done |= Long.lowestOneBit(rest);
+            }
+        }
+        return done;
     }
 
     private Validity acknowledge(PopQueue queue, long offset, long popTime, boolean mayBlock) {

@@ -667,6 +667,45 @@ class GatewayTest {
     }
 
     @Test
+    void acknowledgementsThatShareARequestEndOnlyTheirOwnLeases() {
+        cluster.topic("Shared", 1, a);
+        for (int i = 0; i < 4; i++) {
+            client.send(message("Shared", "m" + i));
+        }
+        cluster.awaitStored("Shared", 4);
+        List<String> handles =
+                client.receive(receiving("Sharers", "Shared", "a"), 4).stream()
+                        .map(Stubs::handle)
+                        .toList();
+        String neverSent = handles.get(3).replace(" a 0 3 ", " a 0 9 ");
+
+        var answer =
+                client.ack(
+                        "Sharers",
+                        "Shared",
+                        handles.get(1),
+                        neverSent,
+                        handles.get(0),
+                        handles.get(3));
+
+        assertEquals(
+                List.of(true, false, true, true),
+                answer.getEntriesList().stream()
+                        .map(it -> it.getStatus().getCode() == Code.OK)
+                        .toList());
+        assertEquals(
+                List.of(handles.get(2)),
+                handles.stream()
+                        .filter(
+                                it ->
+                                        client.change("Sharers", "Shared", it, 60_000)
+                                                        .getStatus()
+                                                        .getCode()
+                                                == Code.OK)
+                        .toList());
+    }
+
+    @Test
     void anOrderlyGroupGetsNothingBehindAMessageThatIsOpen() {
         cluster.topic("Steps", 1, a);
         orderlyGroup("Steppers");

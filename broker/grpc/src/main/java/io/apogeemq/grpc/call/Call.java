@@ -268,7 +268,8 @@ public final class Call {
         return peer.cluster().routes();
     }
 
-    Forwarded identity() {
+    /** The address and signature of this call. */
+    public Forwarded identity() {
         return identity;
     }
 

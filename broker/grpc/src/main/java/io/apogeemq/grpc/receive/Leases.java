@@ -9,6 +9,7 @@ import io.apogeemq.grpc.cluster.Target;
 import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.client.PassedOn;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeRequestHeader;
@@ -30,9 +31,15 @@ record Leases(Call call, String group, String topic) {
     }
 
     CompletableFuture<Void> ack(ReceiptHandle handle) {
-        Receipt receipt = handle.receipt();
-        var header = handle.around(AckMessageRequestHeader.of(group, topic, receipt, true), false);
-        return send(receipt, Request.repeatable(RequestCode.ACK_MESSAGE, header), answer -> null);
+        return send(
+                handle.receipt(),
+                Request.repeatable(RequestCode.ACK_MESSAGE, ackHeader(handle)),
+                answer -> null);
+    }
+
+    CommandHeader ackHeader(ReceiptHandle handle) {
+        return handle.around(
+                AckMessageRequestHeader.of(group, topic, handle.receipt(), true), false);
     }
 
     /**
@@ -107,7 +114,7 @@ record Leases(Call call, String group, String topic) {
                 .thenCompose(this::ack);
     }
 
-    private <T> CompletableFuture<T> send(
+    <T> CompletableFuture<T> send(
             Receipt receipt, Request request, Function<RemotingCommand, T> read) {
         return call.forward(
                 topic,

@@ -53,7 +53,7 @@ public final class Settlements {
 
     private static CompletableFuture<Status> ack(Leases leases, AckMessageEntry entry) {
         try {
-            return leases.ack(ReceiptHandle.parse(entry.getReceiptHandle()))
+            return SharedAck.send(leases, ReceiptHandle.parse(entry.getReceiptHandle()))
                     .handle(
                             (done, failure) ->
                                     failure == null
