@@ -23,6 +23,7 @@ import io.apogeemq.grpc.cluster.NameServers;
 import io.apogeemq.grpc.cluster.Routes;
 import io.apogeemq.grpc.group.LiteSubscriptions;
 import io.apogeemq.grpc.group.Registration;
+import io.apogeemq.grpc.port.FrameBuffers;
 import io.apogeemq.grpc.port.Handover;
 import io.apogeemq.grpc.port.SharedPort;
 import io.apogeemq.grpc.receive.Receive;
@@ -185,7 +186,7 @@ final class GatewayServer {
                     .bossEventLoopGroup(loops.routing().group())
                     .workerEventLoopGroup(Handover.workers(loops.group()))
                     .withOption(ChannelOption.ALLOCATOR, loops.allocator())
-                    .withChildOption(ChannelOption.ALLOCATOR, loops.allocator())
+                    .withChildOption(ChannelOption.ALLOCATOR, new FrameBuffers(loops.allocator()))
                     .withChildOption(ChannelOption.TCP_NODELAY, true)
                     .directExecutor()
                     .fallbackHandlerRegistry(rpcs)

@@ -1,12 +1,15 @@
 package io.apogeemq.grpc.call;
 
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.grpc.port.JoinedFrames;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.time.Duration;
 
 /**
@@ -14,9 +17,9 @@ import java.time.Duration;
  * every response unless a ping is open, and each ping costs about as much as a call. The answer leaves with
  * the first flush after a second. Pings that check the connection have other bytes, and are answered at once.
  *
- * <p>Threads: confined to the connection's io thread. Add it behind HTTP/2's encoder, between two frames.
+ * <p>Threads: confined to the connection's io thread.
  */
-final class LatePingAcks extends ChannelOutboundHandlerAdapter {
+public final class LatePingAcks extends ChannelOutboundHandlerAdapter {
     static final Duration DELAY = Duration.ofSeconds(1);
 
     private static final int FRAME_HEADER_BYTES = 9;
@@ -30,10 +33,17 @@ final class LatePingAcks extends ChannelOutboundHandlerAdapter {
     private int restOfFrame; // its payload may look like anything
     private boolean isHeld;
     private long dueNanos;
-    private boolean isUnflushed = true;
 
     LatePingAcks(Clock clock) {
         this.clock = clock;
+    }
+
+    /** Call once gRPC serves the channel, and between two frames. */
+    public static void addTo(Channel channel) {
+        String http2 = channel.pipeline().context(Http2ConnectionHandler.class).name();
+        channel.pipeline()
+                .addBefore(http2, null, new JoinedFrames())
+                .addBefore(http2, null, new LatePingAcks(Clock.SYSTEM));
     }
 
     @Override
@@ -48,7 +58,6 @@ final class LatePingAcks extends ChannelOutboundHandlerAdapter {
             }
             followFrames(bytes);
         }
-        isUnflushed = true;
         ctx.write(message, promise);
     }
 
@@ -65,12 +74,8 @@ final class LatePingAcks extends ChannelOutboundHandlerAdapter {
     public void flush(ChannelHandlerContext ctx) {
         if (isHeld && restOfFrame == 0 && clock.nanoTime() - dueNanos >= 0) {
             isHeld = false;
-            isUnflushed = true;
             ctx.write(Unpooled.wrappedBuffer(ACK));
         }
-        if (isUnflushed) { // HTTP/2 flushes after every read, and TLS would work on nothing
-            isUnflushed = false;
-            ctx.flush();
-        }
+        ctx.flush();
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.grpc.call;
 import apache.rocketmq.v2.Code;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
-import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.grpc.cluster.Cluster;
 import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.remoting.balancer.Balancers;
@@ -13,7 +12,6 @@ import io.apogeemq.remoting.transport.Channels;
 import io.grpc.Metadata;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -135,8 +133,7 @@ final class Peer {
     Uploads uploads() {
         if (uploads == null) {
             uploads = new Uploads(channel, account, shared);
-            String http2 = channel.pipeline().context(Http2ConnectionHandler.class).name();
-            channel.pipeline().addBefore(http2, null, new LatePingAcks(Clock.SYSTEM));
+            LatePingAcks.addTo(channel);
         }
         return uploads;
     }

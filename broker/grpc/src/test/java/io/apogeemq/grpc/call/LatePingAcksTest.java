@@ -6,12 +6,9 @@ import io.apogeemq.common.concurrent.ManualClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -58,27 +55,6 @@ class LatePingAcksTest {
         answerPing(OF_BANDWIDTH);
 
         assertEquals("000011000000000001" + ACK, flushed());
-    }
-
-    @Test
-    void aFlushOfNothingGoesNoFurther() {
-        var flushes = new AtomicInteger();
-        channel.pipeline()
-                .addFirst(
-                        new ChannelOutboundHandlerAdapter() {
-                            @Override
-                            public void flush(ChannelHandlerContext ctx) {
-                                flushes.incrementAndGet();
-                                ctx.flush();
-                            }
-                        });
-        writeData("ab");
-        channel.flush();
-
-        answerPing(OF_BANDWIDTH);
-        channel.flush();
-
-        assertEquals(1, flushes.get());
     }
 
     private void answerPing(long payload) {
