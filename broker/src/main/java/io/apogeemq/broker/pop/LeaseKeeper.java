@@ -166,9 +166,9 @@ final class LeaseKeeper implements AutoCloseable {
             long now = clock.nanoTime();
             if (now - expiryDueNanos >= 0) {
                 expiryDueNanos = now + EXPIRY_NANOS;
-                List<PopQueue> watched = popped.watched();
-                expire(watched);
-                shelve(watched);
+                List<PopQueue> leasing = popped.withLeases();
+                expire(leasing);
+                shelve(leasing);
             }
             if (now - recordDueNanos >= 0) {
                 recordDueNanos = now + RECORD_NANOS;

@@ -147,6 +147,11 @@ final class PopTopics {
         return watched.stream().sorted(BY_NAME).toList();
     }
 
+    /** Under light traffic these are few of the watched ones, since an acknowledgement soon follows its pop. */
+    List<PopQueue> withLeases() {
+        return watched.stream().filter(it -> it.ledger().size() > 0).sorted(BY_NAME).toList();
+    }
+
     void watch(PopQueue queue) {
         watched.add(queue);
         onWork.run();
