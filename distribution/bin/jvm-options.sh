@@ -114,10 +114,20 @@ collector_options() {
     [ -z "$chosen" ] || echo "-XX:+$chosen"
 }
 
-# compiler_options JAVA_HOME: prints the options of the JIT compilers. A JVM refuses those of a compiler that it
+# compiler_options JAVA_HOME PROGRAM: prints the options of the JIT compilers. A JVM refuses those of a compiler that it
 # lacks: Zero has none, and the client and minimal JVMs have only the first.
 compiler_options() {
     [ ! -d "$1/lib/zero" ] || return 0
     unless_given -XX:CICompilerCount=2
-    [ -d "$1/lib/client" ] || [ -d "$1/lib/minimal" ] || unless_given -XX:FreqInlineSize=120
+    if [ -d "$1/lib/client" ] || [ -d "$1/lib/minimal" ]; then return 0; fi
+    unless_given -XX:FreqInlineSize=120
+    case ${2:-} in
+        # gRPC and TLS spread the work over thousands of methods, which are slow while they are profiled. The second
+        # compiler gets through them sooner if it calls what it has compiled already, instead of inlining it again.
+        # Java 17 would also sweep the whole code cache after every few compilations.
+        node | proxy) unless_given -XX:InlineSmallCode=500 -XX:SweeperThreshold=15 ;;
+        # A later second compiler makes a start cheaper.
+        *) unless_given -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 \
+            -XX:Tier4CompileThreshold=200000 -XX:Tier4BackEdgeThreshold=400000 ;;
+    esac
 }

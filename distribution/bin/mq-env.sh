@@ -97,17 +97,15 @@ run_java() {
         done
     fi
     # The JVM ignores an outdated class archive, as in a copied installation.
-    # A later second compiler and neither leak detector nor flight recorder events in Netty make a start cheaper.
+    # A start is cheaper without Netty's leak detector and flight recorder events.
     # With a compiler thread for most cores, a large machine would need over 200 MiB more than server_memory allows for.
     # Inlining only small methods halves the work of the second compiler, and the code is as fast.
     # Below MetaspaceSize, loading classes causes no full collection.
     # The unquoted words are lists of options: they are split, but not expanded as file patterns.
     # shellcheck disable=SC2046,SC2086
-    exec "$JAVA" $(replaced_classes "$program") $(log_options) $(native_access) $(idle_options) $(page_options "$program") $(heap_option "$heap") $(compiler_options "$(java_home)") \
+    exec "$JAVA" $(replaced_classes "$program") $(log_options) $(native_access) $(idle_options) $(page_options "$program") $(heap_option "$heap") $(compiler_options "$(java_home)" "$program") \
         $(limit_options "$(java_feature)") \
         $(unless_given "-XX:MaxDirectMemorySize=$direct" -Xss512k -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
-            -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 \
-            -XX:Tier4CompileThreshold=200000 -XX:Tier4BackEdgeThreshold=400000 \
             -XX:MetaspaceSize=96m -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
             -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError) $initial_heap \
         ${JAVA_OPT:-} \
