@@ -75,7 +75,10 @@ public record NatsCluster() implements Servers {
                             .storageType(StorageType.File)
                             .replicas(NODES)
                             .build();
-            return connection.jetStreamManagement().addStream(config).getClusterInfo();
+            connection.jetStreamManagement().addStream(config);
+            // A follower may answer that request, and it calls the other follower outdated. The
+            // leader answers this one.
+            return connection.jetStreamManagement().getStreamInfo(stream).getClusterInfo();
         } finally {
             connection.close();
         }
