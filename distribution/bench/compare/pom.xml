@@ -26,6 +26,11 @@
             <groupId>io.apogeemq</groupId>
             <artifactId>apogeemq-bench</artifactId>
         </dependency>
+        <!-- Before the SDK, which has the classes of the protocol for another protobuf. -->
+        <dependency>
+            <groupId>io.apogeemq</groupId>
+            <artifactId>apogeemq-grpc</artifactId>
+        </dependency>
         <dependency>
             <groupId>org.apache.kafka</groupId>
             <artifactId>kafka-clients</artifactId>

@@ -10,6 +10,7 @@ final class Chart {
     private static final Set<Figure> DRAWN =
             Set.of(
                     Figure.SERVER_CPU,
+                    Figure.RATE,
                     Figure.DELIVERY_P99,
                     Figure.HIGHEST_RATE,
                     Figure.GOODPUT,

@@ -51,6 +51,9 @@ public final class CompareMain {
         if (settings.hasUsualRival()) {
             folders.add(settings.results().resolve(scenario.name()));
         }
+        if (settings.hasFloor() && scenario.floor().isPresent()) {
+            folders.add(settings.results().resolve(scenario.name() + ".floor"));
+        }
         for (Path each : folders) {
             Files.deleteIfExists(Files.createDirectories(each).resolve(REPORT));
         }

@@ -56,6 +56,11 @@ final class Comparison {
         if (settings.hasUsualRival()) {
             rivals.add(new Entry("the rival", scenario.rival(), settings.ours(), false));
         }
+        if (settings.hasFloor()) {
+            scenario.floor()
+                    .ifPresent(
+                            it -> rivals.add(new Entry("the floor", it, settings.ours(), false)));
+        }
         List<Result> results;
         progress.accept("scenario " + scenario.name());
         try {

@@ -6,19 +6,37 @@ import io.apogeemq.compare.load.Target;
 import io.apogeemq.compare.method.Method.Plan;
 import io.apogeemq.compare.method.Pace;
 import io.apogeemq.compare.method.Side;
+import io.apogeemq.compare.servers.GrpcFloor;
 import io.apogeemq.compare.servers.Product;
 import io.apogeemq.compare.servers.Servers;
 import io.apogeemq.compare.servers.Site;
 import io.apogeemq.compare.servers.Starts;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** A named comparison. */
-record Scenario(String name, String description, Entrant ours, Entrant rival, Plan plan) {
+/**
+ * A named comparison.
+ *
+ * @param floor a server that only speaks the protocol
+ */
+record Scenario(
+        String name,
+        String description,
+        Entrant ours,
+        Entrant rival,
+        Optional<Entrant> floor,
+        Plan plan) {
     Scenario(String name, String description, Entrant ours, Entrant rival) {
-        this(name, description, ours, rival, new Plan(Set.of(Pace.REGULAR), false));
+        this(
+                name,
+                description,
+                ours,
+                rival,
+                Optional.empty(),
+                new Plan(Set.of(Pace.REGULAR), false));
     }
 
     /** Brings up one side. */
@@ -48,6 +66,18 @@ record Scenario(String name, String description, Entrant ours, Entrant rival, Pl
                 entrant(load, rival, theirs));
     }
 
+    /** All sides have the gRPC SDK. */
+    static Scenario ofGrpc(String name, Load load, Servers ours, Servers rival, GrpcFloor floor) {
+        Scenario plain = of(name, load, Library.SDK, ours, rival);
+        return new Scenario(
+                name,
+                plain.description,
+                plain.ours,
+                plain.rival,
+                Optional.of(entrant(load, floor, Library.SDK)),
+                plain.plan);
+    }
+
     static Scenario ofStarts(String name) {
         return new Scenario(
                 name,
@@ -58,11 +88,11 @@ record Scenario(String name, String description, Entrant ours, Entrant rival, Pl
 
     Scenario at(Pace... paces) {
         return new Scenario(
-                name, description, ours, rival, new Plan(Set.of(paces), plan.isCluster()));
+                name, description, ours, rival, floor, new Plan(Set.of(paces), plan.isCluster()));
     }
 
     Scenario ofClusters() {
-        return new Scenario(name, description, ours, rival, new Plan(plan.paces(), true));
+        return new Scenario(name, description, ours, rival, floor, new Plan(plan.paces(), true));
     }
 
     private static Entrant starts(Product product) {

@@ -13,6 +13,8 @@ import io.apogeemq.compare.load.Load;
 import io.apogeemq.compare.load.Traffic;
 import io.apogeemq.compare.method.Pace;
 import io.apogeemq.compare.servers.ApacheCluster;
+import io.apogeemq.compare.servers.GrpcBroker;
+import io.apogeemq.compare.servers.GrpcFloor;
 import io.apogeemq.compare.servers.KafkaCluster;
 import io.apogeemq.compare.servers.NatsCluster;
 import io.apogeemq.compare.servers.OurCluster;
@@ -31,18 +33,25 @@ final class Scenarios {
     /** @param rate replaces the fixed rates, which both sides sustain on two cores */
     static List<Scenario> all(OptionalInt rate) {
         return List.of(
-                production("production", Library.APACHE, rate.orElse(300))
+                onNodes("production", production(rate.orElse(300)), Library.APACHE)
                         .at(Pace.HIGHEST, Pace.IDLE, Pace.HEAVY, Pace.REGULAR),
-                production("production-grpc", Library.SDK, rate.orElse(150))
-                        .at(Pace.IDLE, Pace.REGULAR),
-                Scenario.of(
-                                "idle",
-                                new Idle(),
-                                Library.FRAMES,
+                Scenario.ofGrpc(
+                                "production-grpc",
+                                production(rate.orElse(150)),
                                 new OurCluster(),
-                                new ApacheCluster(false))
+                                new ApacheCluster(true),
+                                new GrpcFloor(3))
                         .ofClusters()
-                        .at(Pace.IDLE),
+                        .at(Pace.IDLE, Pace.REGULAR),
+                onNodes("idle", new Idle(), Library.FRAMES).at(Pace.IDLE),
+                onNodes("peak", peak(3, 256), Library.OURS),
+                onNodes("first-minute", peak(3, 32), Library.SDK).at(Pace.COLD),
+                Scenario.ofGrpc(
+                        "grpc",
+                        peak(4, 32),
+                        new GrpcBroker(Product.APOGEEMQ),
+                        new GrpcBroker(Product.APACHE),
+                        new GrpcFloor(1)),
                 oneBroker("steady", new Frames("e2e", 128, rate.orElse(1000))),
                 oneBroker(
                         "steady-client",
@@ -72,8 +81,15 @@ final class Scenarios {
                 replicated("replicas-nats", new NatsCluster(), Library.NATS));
     }
 
-    private static Scenario production(String name, Library library, int rate) {
-        Load load = new Traffic(Contents.mixedTopics(100, 3, 3), KIB, 16, rate);
+    private static Load production(int rate) {
+        return new Traffic(Contents.mixedTopics(100, 3, 3), KIB, 16, rate);
+    }
+
+    private static Load peak(int queues, int senders) {
+        return new Traffic(Contents.oneTopic(Kind.NORMAL, queues, 1), KIB, senders, UNLIMITED);
+    }
+
+    private static Scenario onNodes(String name, Load load, Library library) {
         return Scenario.of(
                         name,
                         load,
@@ -107,9 +123,8 @@ final class Scenarios {
 
     /** One queue gives every system its largest batches. */
     private static Scenario replicated(String name, Servers rival, Library theirs) {
-        Load load = new Traffic(Contents.oneTopic(Kind.NORMAL, 1, 1), KIB, 64, UNLIMITED);
         return Scenario.withOwnClients(
-                        name, load, new ReplicaSet(Product.APOGEEMQ, 3, ""), rival, theirs)
+                        name, peak(1, 64), new ReplicaSet(Product.APOGEEMQ, 3, ""), rival, theirs)
                 .ofClusters();
     }
 }

@@ -23,6 +23,7 @@ record Settings(
         Build ours,
         Optional<Build> rival,
         boolean hasUsualRival,
+        boolean hasFloor,
         OptionalInt rounds,
         OptionalInt seconds,
         int warmUpRounds,
@@ -46,6 +47,11 @@ record Settings(
                             "withUsualRival",
                             false,
                             "beside that rival, also measure the scenario's own")
+                    .addOption(
+                            null,
+                            "withFloor",
+                            false,
+                            "also measure a gRPC server that does nothing but answer")
                     .addOption(
                             null,
                             "rounds",
@@ -110,6 +116,7 @@ record Settings(
                                                 it.distribution(),
                                                 Map.of(attribute[0], attribute[1]))),
                 rival.isEmpty() || line.hasOption("withUsualRival"),
+                line.hasOption("withFloor"),
                 number(line, "rounds", 1),
                 number(line, "seconds", 1),
                 number(line, "warmUp", 1).orElse(40),

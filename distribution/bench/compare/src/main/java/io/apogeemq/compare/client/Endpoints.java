@@ -18,6 +18,11 @@ public record Endpoints(String servers, String grpc, String caFile, String passw
         return new Endpoints(servers, "", "", "");
     }
 
+    /** The SDK signs its calls, although this server checks nothing. */
+    public static Endpoints ofGrpc(String address) {
+        return new Endpoints("", address, "", "unchecked");
+    }
+
     boolean isSecured() {
         return !caFile.isEmpty();
     }

@@ -4,10 +4,13 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.remoting.tls.ClientTls;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -21,11 +24,27 @@ final class OurClient implements Client {
         this.endpoints = endpoints;
         this.topics = topics;
         Producer.Builder builder =
-                Producer.builder().nameServers(endpoints.servers()).group("senders");
+                Producer.builder()
+                        .nameServers(endpoints.servers())
+                        .tls(tls())
+                        .credentials(credentials())
+                        .group("senders");
         if (topics.get(0).kind() == Topic.Kind.ZSTD) {
             builder.batchCompression(CompressionType.ZSTD);
         }
         this.producer = builder.build();
+    }
+
+    private ClientTls tls() {
+        return endpoints.isSecured()
+                ? ClientTls.trusting(Path.of(endpoints.caFile()))
+                : ClientTls.OFF;
+    }
+
+    private Credentials credentials() {
+        return endpoints.isSecured()
+                ? new Credentials(Endpoints.USER, endpoints.password())
+                : Credentials.NONE;
     }
 
     @Override
@@ -52,6 +71,8 @@ final class OurClient implements Client {
         PushConsumer.Builder builder =
                 PushConsumer.builder()
                         .nameServers(endpoints.servers())
+                        .tls(tls())
+                        .credentials(credentials())
                         .group(group)
                         .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET);
         topics.forEach(topic -> builder.subscribe(topic.name()));

@@ -1,6 +1,7 @@
 package io.apogeemq.compare.load;
 
 import io.apogeemq.compare.client.Client;
+import io.apogeemq.compare.client.Library;
 import io.apogeemq.compare.client.Topic;
 import io.apogeemq.compare.method.Figure;
 import io.apogeemq.compare.method.Pace;
@@ -97,6 +98,7 @@ final class TrafficSide implements Side {
     public Sample round(Pace pace) throws Exception {
         return switch (pace) {
             case HURRIED, OVERLOAD -> regular(Traffic.UNLIMITED);
+            case COLD -> firstMinute();
             case HIGHEST -> highest();
             case IDLE -> idle();
             case HEAVY -> heavy();
@@ -146,6 +148,19 @@ final class TrafficSide implements Side {
                 stretch.faults());
     }
 
+    private Sample firstMinute() throws Exception {
+        Duration minute = Duration.ofMinutes(1);
+        Stretch stretch = run(Traffic.UNLIMITED, minute);
+        return new Sample(
+                Map.of(
+                        Figure.FIRST_MINUTE,
+                        stretch.reached() * minute.toSeconds(),
+                        Figure.ANSWER_P99,
+                        millis(stretch.answers(), 99)),
+                stretch.usage().compilerShare(),
+                stretch.faults());
+    }
+
     private Sample idle() throws Exception {
         Sample sample = Idle.measure(target);
         idleCores = sample.figures().get(Figure.IDLE_CPU) / 100;
@@ -176,7 +191,8 @@ final class TrafficSide implements Side {
     }
 
     private Stretch run(int rate, Duration length) throws Exception {
-        if (traffic.rate() == Traffic.UNLIMITED) {
+        // The SDK sends too little for fresh pages to matter.
+        if (traffic.rate() == Traffic.UNLIMITED && target.library() != Library.SDK) {
             FreePages.touchFor(target.round());
         }
         CompletableFuture<Void> sending = startSenders(rate);

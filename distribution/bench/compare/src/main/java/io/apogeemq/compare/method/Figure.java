@@ -15,6 +15,7 @@ public enum Figure {
     HEAVY_NET_CPU("at 1,000 a second: server CPU beyond the idle cost, µs a message"),
     HEAVY_DELIVERY_P99("at 1,000 a second: from send to consumer, p99 ms"),
     HIGHEST_RATE("highest rate with p99 below 50 ms"),
+    FIRST_MINUTE("messages in the first minute"),
     IDLE_CPU("idle: server CPU, % of a core"),
     IDLE_THREADS("idle: threads of all servers"),
     IDLE_WAKE_UPS("idle: their wake-ups a second"),
@@ -41,7 +42,8 @@ public enum Figure {
 
     public boolean isMoreBetter() {
         return switch (this) {
-            case RATE, HEAVY_RATE, HIGHEST_RATE, GOODPUT, SEND_RATE, CONSUME_RATE -> true;
+            case RATE, HEAVY_RATE, HIGHEST_RATE, FIRST_MINUTE, GOODPUT, SEND_RATE, CONSUME_RATE ->
+                    true;
             default -> false;
         };
     }

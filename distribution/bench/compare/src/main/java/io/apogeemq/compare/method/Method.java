@@ -164,7 +164,7 @@ public final class Method {
 
         /** Spends spare rounds until the compilers rest, first in a hurry and then at each pace. */
         Map<Pace, Sample> measure(String title, int spareRounds) throws Exception {
-            int spare = spareRounds;
+            int spare = plan.paces().contains(Pace.COLD) ? 0 : spareRounds;
             while (spare > spareRounds / 4) {
                 spare--;
                 if (isResting(run(title, Pace.HURRIED))) {
@@ -213,7 +213,7 @@ public final class Method {
                                 taken.stream()
                                         .mapToDouble(it -> it.get(pace).compilerShare())
                                         .toArray());
-                if (share >= RESTING_COMPILER_SHARE) {
+                if (share >= RESTING_COMPILER_SHARE && pace != Pace.COLD) {
                     doubts.add(
                             "The compilers of %s had not rested: they took %s during %s."
                                     .formatted(name, percent(share), pace.title()));

@@ -2,6 +2,8 @@ package io.apogeemq.compare.method;
 
 /** How fast a round goes. A turn has its rounds in this order, so the fast ones warm up the slow. */
 public enum Pace {
+    /** As fast as it goes for a minute, and without a warm-up. A plan has no other pace beside it. */
+    COLD("the first minute"),
     /** Faster than the scenario's rate, at which code would take many minutes to become hot. */
     HURRIED("the warm-up"),
     /** Tries several rates, to find the highest at which the latency stays low. */

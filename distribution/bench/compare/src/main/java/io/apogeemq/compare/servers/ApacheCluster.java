@@ -1,6 +1,5 @@
 package io.apogeemq.compare.servers;
 
-import com.alibaba.fastjson2.JSON;
 import io.apogeemq.compare.load.Contents;
 import io.apogeemq.compare.servers.Site.Port;
 import io.apogeemq.node.NodeFiles;
@@ -85,32 +84,9 @@ public record ApacheCluster(boolean hasProxy) implements Servers {
         settings.put(
                 "authorizationMetadataProvider",
                 "org.apache.rocketmq.proxy.auth.ProxyAuthorizationMetadataProvider");
-        settings.put("rocketMQClusterName", "DefaultCluster");
-        settings.put("grpcServerPort", site.port(Port.GRPC, 0));
-        settings.put("remotingListenPort", site.port(Port.GRPC, 0) + 1);
         settings.put("tlsTestModeEnable", false);
         settings.put("tlsCertPath", CERTIFICATE);
         settings.put("tlsKeyPath", KEY);
-        String[] program = {
-            "org.apache.rocketmq.proxy.ProxyStartup",
-            "-pm",
-            "local",
-            "-n",
-            set.nameServers(site),
-            "-bc",
-            set.brokerFile(site, 0),
-            "-pc",
-            site.write("proxy.json", JSON.toJSONString(settings))
-        };
-        long pid =
-                site.start(
-                        "broker0",
-                        site.java(
-                                "broker0",
-                                site.build().apache(),
-                                Product.APACHE_BROKER_JVM + TLS,
-                                program));
-        site.awaitOutput("broker0", "startup successfully");
-        return pid;
+        return set.startWithProxy(site, settings, TLS);
     }
 }

@@ -1,11 +1,14 @@
 package io.apogeemq.compare.servers;
 
+import com.alibaba.fastjson2.JSON;
 import io.apogeemq.compare.client.Endpoints;
 import io.apogeemq.compare.load.Contents;
 import io.apogeemq.compare.servers.Site.Port;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -100,6 +103,36 @@ public record ReplicaSet(Product product, int nodes, String settings) implements
         String name = "broker" + node;
         long pid = site.start(name, product.broker(site, name, brokerFile(site, node), jvmOptions));
         site.awaitOutput(name, Product.READY);
+        return pid;
+    }
+
+    /** Starts Apache's first broker with a proxy in its process. */
+    long startWithProxy(Site site, Map<String, Object> ofProxy, String jvmOptions)
+            throws Exception {
+        Map<String, Object> all = new HashMap<>(ofProxy);
+        all.put("rocketMQClusterName", "DefaultCluster");
+        all.put("grpcServerPort", site.port(Port.GRPC, 0));
+        all.put("remotingListenPort", site.port(Port.GRPC, 0) + 1);
+        String[] program = {
+            "org.apache.rocketmq.proxy.ProxyStartup",
+            "-pm",
+            "local",
+            "-n",
+            nameServers(site),
+            "-bc",
+            brokerFile(site, 0),
+            "-pc",
+            site.write("proxy.json", JSON.toJSONString(all))
+        };
+        long pid =
+                site.start(
+                        "broker0",
+                        site.java(
+                                "broker0",
+                                site.build().apache(),
+                                Product.APACHE_BROKER_JVM + jvmOptions,
+                                program));
+        site.awaitOutput("broker0", "startup successfully");
         return pid;
     }
 

@@ -88,6 +88,21 @@ class MethodTest {
     }
 
     @Test
+    void measuresTheFirstMinuteWithoutAWarmUp() throws Exception {
+        List<Pace> paces = new ArrayList<>();
+        Side compiling =
+                pace -> {
+                    paces.add(pace);
+                    return sample(1, 0.5);
+                };
+
+        method(new Plan(Set.of(Pace.COLD), true), 2, 8)
+                .compare(new Fake("o", compiling), List.of(new Fake("a", side(() -> 2))));
+
+        assertEquals(List.of(Pace.COLD, Pace.COLD), paces);
+    }
+
+    @Test
     void joinsTheFiguresOfAllPaces() throws Exception {
         Side side =
                 pace ->
