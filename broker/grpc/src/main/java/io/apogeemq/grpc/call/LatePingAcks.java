@@ -38,7 +38,7 @@ public final class LatePingAcks extends ChannelOutboundHandlerAdapter {
         this.clock = clock;
     }
 
-    /** Call once gRPC serves the channel, and between two frames. */
+    /** Adds it together with {@link JoinedFrames}, which drops the flush of a held answer. Call once gRPC serves the channel, and between two frames. */
     public static void addTo(Channel channel) {
         String http2 = channel.pipeline().context(Http2ConnectionHandler.class).name();
         channel.pipeline()

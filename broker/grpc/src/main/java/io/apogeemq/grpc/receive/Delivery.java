@@ -254,7 +254,6 @@ final class Delivery {
     }
 
     void onEnd(boolean isDelivered) {
-
         if (hasBegun()) {
             stallCheck.cancel(false);
         }
