@@ -96,6 +96,11 @@ final class TrafficSide implements Side {
 
     @Override
     public Sample round(Pace pace) throws Exception {
+        // The SDK sends too little for fresh pages to matter.
+        boolean writesMuch = traffic.rate() == Traffic.UNLIMITED && target.library() != Library.SDK;
+        if (writesMuch && pace == Pace.REGULAR) {
+            FreePages.touchFor(target.round());
+        }
         return switch (pace) {
             case HURRIED, OVERLOAD -> regular(Traffic.UNLIMITED);
             case COLD -> firstMinute();
@@ -191,10 +196,6 @@ final class TrafficSide implements Side {
     }
 
     private Stretch run(int rate, Duration length) throws Exception {
-        // The SDK sends too little for fresh pages to matter.
-        if (traffic.rate() == Traffic.UNLIMITED && target.library() != Library.SDK) {
-            FreePages.touchFor(target.round());
-        }
         CompletableFuture<Void> sending = startSenders(rate);
         Thread.sleep(LEAD_IN.toMillis());
 
