@@ -131,10 +131,6 @@ final class Operator {
 
     // ---- looking; all of it waits
 
-    int slavesInSync() {
-        return slavesInSync(promises.master());
-    }
-
     int slavesInSync(BrokerHost master) {
         return status(master).map(HaStatus::inSyncReplicas).orElse(0);
     }
@@ -149,7 +145,7 @@ final class Operator {
         return status(slave).filter(it -> it.state().contains("none of our messages")).isPresent();
     }
 
-    private Optional<HaStatus> status(BrokerHost broker) {
+    Optional<HaStatus> status(BrokerHost broker) {
         return ask(
                         broker,
                         RemotingCommand.request(

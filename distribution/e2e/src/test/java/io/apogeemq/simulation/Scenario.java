@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,12 @@ final class Scenario {
     private static final Logger log = LoggerFactory.getLogger(Scenario.class);
     private static final long FAULTY_TIME = 15 * Timeline.SECOND;
     private static final long RECOVERY_TIME = 10 * Timeline.SECOND;
+
+    /** An elected master keeps out a slave that was late, until that has been on time for 10 to 40 s. */
+    private static final long PROBATION_TIME = 40 * Timeline.SECOND;
+
+    private static final String ON_PROBATION = "a slave has caught up, but is not in sync";
+
     private static final long SCRIPT_PATIENCE = 60 * Timeline.SECOND;
 
     final Timeline time;
@@ -314,7 +321,8 @@ final class Scenario {
     private void await(Supplier<String> problem) {
         long deadline = time.now() + RECOVERY_TIME;
         for (String now = problem.get(); !now.isEmpty(); now = problem.get()) {
-            time.check(time.now() < deadline, now::toString);
+            long extra = now.equals(ON_PROBATION) ? PROBATION_TIME : 0;
+            time.check(time.now() < deadline + extra, now::toString);
             time.sleep(Timeline.SECOND / 2);
         }
     }
@@ -331,7 +339,16 @@ final class Scenario {
         if (producers.lastSuccessAt() <= since) {
             return "no send succeeds";
         }
-        return operator.slavesInSync() == brokers.size() - 1 ? "" : "a slave is not in sync";
+        HaStatus status = operator.status(promises.master()).orElse(null);
+        int slaves = brokers.size() - 1;
+        if (status == null) {
+            return slaves == 0 ? "" : "the master does not answer";
+        }
+        if (status.inSyncReplicas() == slaves) {
+            return "";
+        }
+        long caughtUp = status.replicas().stream().filter(it -> it.millisBehind() < 1000).count();
+        return layout.isElected() && caughtUp == slaves ? ON_PROBATION : "a slave is not in sync";
     }
 
     private String difference() {
