@@ -40,7 +40,7 @@ final class Chart {
                 <rect width="%1$d" height="%2$d" fill="white"/>
                 <text x="%3$d" y="20" text-anchor="end">← the rival is better</text>
                 <text x="%4$d" y="20">ApogeeMQ is better →</text>
-                %5$s%6$s<text x="10" y="%7$d" fill="#555">Bar: median. Line: range of the rounds. Grey: a tie. *: see the notes below its table.</text>
+                %5$s%6$s<text x="10" y="%7$d" fill="#555">Bar: median. Line: range of the rounds. Grey: a tie. *: see the method for its limits.</text>
                 </svg>
                 """
                 .formatted(
