@@ -141,8 +141,8 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
                 .thenCompose(
                         outcome -> {
                             if (outcome == Search.Outcome.REFUSED) {
-                                return popAtOne(
-                                        group); // tells the reason, or finds the route outdated
+                                // That tells the reason, or finds the route outdated.
+                                return popAtOne(group);
                             }
                             subscribe();
                             return DONE;

@@ -37,8 +37,8 @@ import java.util.function.BiConsumer;
  */
 final class Search {
     enum Outcome {
-        FOUND,
-        NOTHING,
+        /** The messages are taken, or the wait is over. */
+        DONE,
         /** No master lets the group read. */
         REFUSED
     }
@@ -137,13 +137,13 @@ final class Search {
             return;
         }
         if (call.isOver()) {
-            result.complete(Outcome.NOTHING);
+            result.complete(Outcome.DONE);
         } else if (!due.isEmpty()) {
             due.remove().pop();
         } else if (openPops == 0 && isRefusedByAll()) {
             result.complete(Outcome.REFUSED);
         } else if (millisLeft() <= 0 && isAnyEmpty) {
-            result.complete(Outcome.NOTHING);
+            result.complete(Outcome.DONE);
         } else if (millisLeft() <= 0) {
             result.completeExceptionally(
                     whyNone != null
@@ -257,7 +257,7 @@ final class Search {
             }
             try {
                 take.accept(target, answer);
-                result.complete(Outcome.FOUND);
+                result.complete(Outcome.DONE);
             } catch (RuntimeException e) {
                 result.completeExceptionally(e);
             }
