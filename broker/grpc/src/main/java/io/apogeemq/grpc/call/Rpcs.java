@@ -31,7 +31,7 @@ public final class Rpcs extends HandlerRegistry {
             BiFunction<Call, Responses<R>, StreamHandler<Q>> handlers) {}
 
     /** Leaves parsing to {@link Rpc}, which can answer bad input with a status. */
-    private static final MethodDescriptor.Marshaller<InputStream> UNPARSED =
+    public static final MethodDescriptor.Marshaller<InputStream> UNPARSED =
             new MethodDescriptor.Marshaller<>() {
                 @Override
                 public InputStream stream(InputStream value) {

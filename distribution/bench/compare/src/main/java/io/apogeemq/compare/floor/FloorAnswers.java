@@ -1,7 +1,8 @@
 package io.apogeemq.compare.floor;
 
+import static io.apogeemq.grpc.status.Statuses.OK;
+
 import apache.rocketmq.v2.Broker;
-import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.DigestType;
 import apache.rocketmq.v2.Endpoints;
 import apache.rocketmq.v2.HeartbeatResponse;
@@ -19,7 +20,6 @@ import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.SendMessageResponse;
 import apache.rocketmq.v2.SendResultEntry;
 import apache.rocketmq.v2.Settings;
-import apache.rocketmq.v2.Status;
 import apache.rocketmq.v2.TelemetryCommand;
 import io.apogeemq.grpc.message.Times;
 import io.grpc.Drainable;
@@ -52,7 +52,6 @@ final class FloorAnswers {
     private static final long WAIT_MILLIS = 20_000;
     private static final String RECEIPT =
             "1000000 1700000000000 60000 0 0 broker-a 0 1000000 1000000000";
-    private static final Status OK = Status.newBuilder().setCode(Code.OK).build();
 
     /** Every response has its status in field 1. */
     private static final byte[] ONLY_OK =

@@ -2,6 +2,7 @@ package io.apogeemq.compare.floor;
 
 import apache.rocketmq.v2.MessagingServiceGrpc;
 import io.apogeemq.grpc.call.LatePingAcks;
+import io.apogeemq.grpc.call.Rpcs;
 import io.apogeemq.grpc.port.FrameBuffers;
 import io.apogeemq.grpc.port.GrpcPort;
 import io.apogeemq.grpc.port.Handover;
@@ -9,7 +10,6 @@ import io.apogeemq.remoting.tls.TlsServer;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
-import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
@@ -29,19 +29,6 @@ import java.util.Map;
 /** grpc-java with the gateway's threads, TLS and late answers to pings. Its arguments are the port and the number of replica sets. */
 public final class FloorServer {
     public static final String READY = "the floor is ready";
-
-    private static final MethodDescriptor.Marshaller<InputStream> BYTES =
-            new MethodDescriptor.Marshaller<>() {
-                @Override
-                public InputStream stream(InputStream value) {
-                    return value;
-                }
-
-                @Override
-                public InputStream parse(InputStream stream) {
-                    return stream;
-                }
-            };
 
     private FloorServer() {}
 
@@ -93,7 +80,7 @@ public final class FloorServer {
         for (var method : MessagingServiceGrpc.getServiceDescriptor().getMethods()) {
             String name = method.getBareMethodName();
             service.addMethod(
-                    method.toBuilder(BYTES, BYTES).build(),
+                    method.toBuilder(Rpcs.UNPARSED, Rpcs.UNPARSED).build(),
                     (call, headers) -> {
                         call.request(Integer.MAX_VALUE);
                         return new ServerCall.Listener<InputStream>() {
