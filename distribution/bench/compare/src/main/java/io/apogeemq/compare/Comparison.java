@@ -91,10 +91,12 @@ final class Comparison {
     }
 
     private String conditions() {
-        return "%d rounds of %d s for each side, %son %d cores with Java %s"
+        return "%d rounds of %s for each side, %son %d cores with Java %s"
                 .formatted(
                         rounds,
-                        round.toSeconds(),
+                        scenario.plan().paces().contains(Pace.COLD)
+                                ? "a minute"
+                                : round.toSeconds() + " s",
                         scenario.plan().isCluster() ? "each in a run of its own, " : "",
                         Runtime.getRuntime().availableProcessors(),
                         System.getProperty("java.version"));
