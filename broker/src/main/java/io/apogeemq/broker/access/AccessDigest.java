@@ -64,16 +64,21 @@ public final class AccessDigest {
         if (!config.isEnabled()) { // so it has read no files
             return Optional.of(matches(theirs, Optional.empty()));
         }
+        if (!isKeyed) {
+            return rights.isProven()
+                    ? Optional.of(matches(theirs, Optional.empty()))
+                    : Optional.empty();
+        }
         Optional<Credentials> signer =
                 Stream.of(config.innerCredentials(), config.secondInnerCredentials())
                         .flatMap(Optional::stream)
                         .filter(it -> RequestSignature.verify(request, it.secretKey()))
                         .findFirst();
-        // A whitelist gives everybody the rights of a server.
-        if (signer.isEmpty() && (isKeyed || config.unsignedCodes().contains(request.code()))) {
-            return Optional.empty();
+        if (signer.isEmpty()) {
+            // A stranger must not learn whether the secret or the files were wrong.
+            return rights.isProven() ? Optional.empty() : Optional.of(false);
         }
-        return Optional.of(matches(theirs, isKeyed ? signer : Optional.empty()));
+        return Optional.of(matches(theirs, signer));
     }
 
     private CommandHeader header(String field, Optional<Credentials> key) {

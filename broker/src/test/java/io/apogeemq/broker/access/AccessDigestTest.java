@@ -37,14 +37,12 @@ class AccessDigestTest {
 
     @TempDir Path directory;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "" + GET_SITE_STATUS})
-    void answersServersOfBothReleasesAndNoUser(String whitelist) {
+    @Test
+    void answersServersOfBothReleasesAndNoUser() {
         try (var broker =
                 new BrokerFixture(
                         directory,
                         "authenticationEnabled=true",
-                        "authenticationWhitelist=" + whitelist,
                         "innerClientAuthenticationCredentials=" + json(SERVER),
                         "innerClientSecondCredentials=" + json(SECOND))) {
             var create =
@@ -63,6 +61,22 @@ class AccessDigestTest {
             assertEquals("true", ask(broker, SERVER, "accessHmac", BY_SERVER));
             assertEquals("true", ask(broker, SECOND, "accessHmac", BY_SECOND));
             assertEquals("false", ask(broker, SERVER, "accessHmac", PLAIN));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"authenticationWhitelist=" + GET_SITE_STATUS, "accessLogOnly=true"})
+    void aStrangerWhoIsLetInCanGuessNeitherTheFilesNorTheSecret(String setting) {
+        try (var broker =
+                new BrokerFixture(
+                        directory,
+                        "authenticationEnabled=true",
+                        setting,
+                        "innerClientAuthenticationCredentials=" + json(SERVER))) {
+            assertEquals(NO_ANSWER, ask(broker, USER, "accessDigest", PLAIN));
+            assertEquals("false", ask(broker, USER, "accessHmac", BY_SERVER));
+            assertEquals("false", ask(broker, SERVER, "accessHmac", "00"));
+            assertEquals("true", ask(broker, SERVER, "accessHmac", BY_SERVER));
         }
     }
 

@@ -133,6 +133,14 @@ public final class Rights {
         return isUnlimited() || isSuper(current());
     }
 
+    /** Whether a signature or an address has let the sender in, and not a setting that admits all. */
+    public boolean isProven() {
+        return switch (sender.proof()) {
+            case NONE, NOT_ASKED, TOLERATED -> false;
+            case SERVER, SERVER_ADDRESS, USER, WHITE_ADDRESS -> true;
+        };
+    }
+
     /** Whether the sender is this user or a super user. An empty name is nobody's. */
     public boolean isOrOversees(String user) {
         return isSuperUser() || (!user.isEmpty() && user.equals(user()));
