@@ -81,6 +81,9 @@ final class ElectionTimeout {
 
     /** Zero if a majority is quick, or if none answers at all. */
     private long majorityMillis(Set<String> others) {
+        if (slowMillisBySecond.values().stream().allMatch(Map::isEmpty)) {
+            return 0; // the usual case, and every heartbeat asks
+        }
         Map<String, Long> millis = new HashMap<>();
         others.forEach(id -> millis.put(id, callMillis(id)));
         Set<String> fastest = new HashSet<>();
