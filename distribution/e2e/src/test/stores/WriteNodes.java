@@ -5,6 +5,7 @@ import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.group.ConsumeFrom;
+import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.Message;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,24 +50,42 @@ class WriteNodes {
             }
         }
 
-        var orders = new CountDownLatch(12);
-        PushConsumer.builder()
-                .nameServers(args[0])
-                .group("Audit")
-                .subscribe("Orders")
-                .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET)
-                .listener(
-                        order -> {
-                            orders.countDown();
-                            return ConsumeResult.SUCCESS;
-                        })
-                .build();
-        orders.await();
+        // The group's offsets are left from before it began to broadcast.
+        consume(2, pushing(args[0], "Screens", "News")).close();
+        PushConsumer.Builder screen =
+                pushing(args[0], "Screens", "News")
+                        .messageModel(MessageModel.BROADCASTING)
+                        .offsetDirectory(Path.of("offsets"));
+        consume(2, screen).close();
+
+        consume(12, pushing(args[0], "Audit", "Orders"));
         Path file = Files.createFile(Path.of(args[1]));
         while (Files.exists(file)) {
             Thread.sleep(200);
         }
         System.exit(0);
+    }
+
+    private static PushConsumer.Builder pushing(String nameServers, String group, String topic) {
+        return PushConsumer.builder()
+                .nameServers(nameServers)
+                .group(group)
+                .subscribe(topic)
+                .consumeFrom(ConsumeFrom.CONSUME_FROM_FIRST_OFFSET);
+    }
+
+    private static PushConsumer consume(int messages, PushConsumer.Builder builder)
+            throws InterruptedException {
+        var left = new CountDownLatch(messages);
+        PushConsumer consumer =
+                builder.listener(
+                                message -> {
+                                    left.countDown();
+                                    return ConsumeResult.SUCCESS;
+                                })
+                        .build();
+        left.await();
+        return consumer;
     }
 
     private static SimpleConsumer consumer(

@@ -10,6 +10,7 @@ import io.apogeemq.remoting.protocol.group.BroadcastStarts;
 import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
+import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -26,10 +27,14 @@ final class BroadcastClient {
 
     private BroadcastClient() {}
 
-    /** Consumes the first message. */
+    /** Gives the first message up, which its history notes. */
     public static void main(String[] args) {
         try (AdminClient admin = AdminClient.direct(MASTER)) {
             PoppedMessage first = next(admin);
+            var back =
+                    new ConsumerSendMsgBackRequestHeader(
+                            first.message().physicalOffset(), GROUP, -1, "", TOPIC, false, -1);
+            call(admin, RequestCode.CONSUMER_SEND_MSG_BACK, back, new byte[0]).release();
             var ack = AckMessageRequestHeader.of(GROUP, TOPIC, first.receipt(), true);
             call(admin, RequestCode.ACK_MESSAGE, ack, new byte[0]).release();
         }

@@ -69,19 +69,39 @@ class ReleasedNodesIT {
     @Test
     @Nightly
     void nodesStartOnTheDataOfAClusterThatHasGrown() throws IOException {
-        open(
-                "381016be",
+        openGrown("381016be", 6, nodes -> {});
+    }
+
+    @Test
+    @Nightly
+    void nodesRememberWhoBroadcastAndWhatWasDropped() throws IOException {
+        openGrown(
+                "719da4c9",
                 6,
+                nodes -> {
+                    nodes.awaitAnswer(
+                            "consumerProgress -g Screens", 0, "Broadcasting: members keep");
+                    nodes.awaitAnswer(
+                            "queryMsgTraceById --topic News -k heard", 0, "no retry left, dropped");
+                });
+    }
+
+    private static void openGrown(String release, int storedEpoch, Consumer<ThreeNodes> commands)
+            throws IOException {
+        open(
+                release,
+                storedEpoch,
                 nodes -> {
                     String history = "queryMsgTraceById --topic ";
                     nodes.awaitAnswer(history + "Jobs -k job0", 0, "fetched by", "acknowledged by");
                     nodes.awaitAnswer(history + "Orders -k order0", 0, "fetched by", "committed");
                     nodes.awaitAnswer("salvage --includeDiscarded", 0, "No member that runs has");
+                    commands.accept(nodes);
                 },
                 GrownApplication.class);
 
         for (String node : NODES) {
-            Path log = FOLDER.resolve("381016be/cluster/" + node + "/logs/node.log");
+            Path log = FOLDER.resolve(release + "/cluster/" + node + "/logs/node.log");
             assertEquals(
                     List.of(),
                     Files.readAllLines(log).stream().filter(UNREADABLE.asPredicate()).toList());
