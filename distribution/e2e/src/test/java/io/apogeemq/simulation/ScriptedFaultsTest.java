@@ -54,9 +54,11 @@ class ScriptedFaultsTest {
                     BrokerHost master = it.promises.master();
                     BrokerHost slave = it.operator.slave();
                     it.separate(master, slave, FOR_GOOD);
+                    it.time.sleep(Timeline.SECOND); // what was under way still arrives
                     it.await("it has a tail", () -> isAhead(master, slave));
                     master.kill(FOR_GOOD);
                     it.await("the slave is elected", () -> it.promises.master() == slave);
+                    it.time.check(isAhead(master, slave), () -> "the slave has got the tail");
 
                     master.start();
 
