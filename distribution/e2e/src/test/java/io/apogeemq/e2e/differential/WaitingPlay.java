@@ -128,9 +128,11 @@ final class WaitingPlay extends Play {
     private void oddRetries(String group, MessageExt failed) {
         String other = group("other", "");
         require(post(RequestCode.HEART_BEAT, dialect.heartbeat("client", other, topic, false)));
-        seen.see(
-                "send back another group's retry",
-                sendBack(other, read("%RETRY%" + group, 0, 0), 1, 16).code());
+        if (dialect != Dialect.GO) { // it gets no refusal, which it would take for a success
+            seen.see(
+                    "send back another group's retry",
+                    sendBack(other, read("%RETRY%" + group, 0, 0), 1, 16).code());
+        }
         String without = group("without", "'retryQueueNums':0,");
         seen.see("send back without retry queues", sendBack(without, failed, 1, 16).code());
         seen.see(
