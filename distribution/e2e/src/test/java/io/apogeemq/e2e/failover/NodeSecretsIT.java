@@ -88,7 +88,7 @@ class NodeSecretsIT {
                 String settings = read(THREE, "node.conf");
                 assertTrue(
                         settings.matches(
-                                "(?s).*nodeGeneration=1\n(fileReservedTime=(720|30d)\n|flushDiskType=SYNC_FLUSH\n){2}consoleHosts=mq.example.com\n"),
+                                "(?s).*nodeGeneration=1\n(fileReservedTime=(720|30d)\n|flushDiskType=SYNC_FLUSH\n|ioThreads=4\n){3}consoleHosts=mq.example.com\n"),
                         settings);
 
                 write(THREE, "password.key", oldKey);
