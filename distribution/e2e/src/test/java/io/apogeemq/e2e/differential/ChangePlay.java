@@ -73,7 +73,7 @@ class ChangePlay extends Play {
                                 kind,
                                 consumer.begin(dialect, code, fields(topic, code), new byte[0]));
                     });
-            awaitPop(topic);
+            consumers.forEach(it -> awaitPop(it, topic));
             making.run();
             Answer sent = new Send(topic, QUEUE, "late").header("defaultTopic", "none").go();
             seen.see("send after " + change, sent.show("queueId"));
@@ -87,12 +87,12 @@ class ChangePlay extends Play {
         }
     }
 
-    /** Only pops can be seen waiting. The other requests were sent with it. */
-    private void awaitPop(String topic) {
+    /** Only pops can be seen waiting. Asking on a consumer's connection shows that its request has been read. */
+    private void awaitPop(Wire consumer, String topic) {
         Map<String, String> pop = fields(topic, RequestCode.POP_MESSAGE);
         Deadline.await(
                 () ->
-                        wire.call(dialect, RequestCode.POLLING_INFO, pop, new byte[0])
+                        consumer.call(dialect, RequestCode.POLLING_INFO, pop, new byte[0])
                                         .number("pollingNum")
                                 > 0,
                 () -> "no pop waits for " + topic);

@@ -51,12 +51,14 @@ class DifferentialIT {
                     OneKeyPopPlay::new,
                     LightQueuePlay::new,
                     WaitingPlay::new,
-                    ChangePlay::new,
                     OddPlay::new,
                     GrpcPlay::new);
 
     /** It would disturb the other plays, so it ends before they begin. */
     private static final Function<Stage, Play> ALONE = SettingsPlay::new;
+
+    /** These make no random choice, so only the first seed plays them. */
+    private static final List<Function<Stage, Play>> UNSEEDED = List.of(ALONE, ChangePlay::new);
 
     private static final Map<String, String> SETTINGS =
             Map.of(
@@ -92,15 +94,11 @@ class DifferentialIT {
                         new Stage(apache.nameServers(), apache.brokerAddress(), proxyPort, seed);
                 var mine =
                         new Stage(ours.nameServers(), ours.broker().address(), gatewayPort, seed);
+                List<Function<Stage, Play>> kinds = new ArrayList<>(PLAYS);
                 if (seed == FIRST_SEED) {
-                    pairs.add(
-                            new Pair(
-                                    ALONE,
-                                    seed,
-                                    start(ALONE, theirs, threads),
-                                    start(ALONE, mine, threads)));
+                    kinds.addAll(0, UNSEEDED);
                 }
-                for (Function<Stage, Play> kind : PLAYS) {
+                for (Function<Stage, Play> kind : kinds) {
                     pairs.add(
                             new Pair(
                                     kind,

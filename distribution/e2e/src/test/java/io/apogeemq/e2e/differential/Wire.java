@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -49,6 +50,7 @@ final class Wire implements AutoCloseable {
 
     private final Socket socket;
     private final DataInputStream in;
+    private final Map<Integer, Answer> answers = new HashMap<>();
     private int opaque;
 
     Wire(String address) {
@@ -67,32 +69,36 @@ final class Wire implements AutoCloseable {
         return begin(dialect, code, fields, body).get();
     }
 
-    /** Sends a request. Get its answer before the next one. */
+    /** Sends a request, and leaves its answer for later. */
     Supplier<Answer> begin(Dialect dialect, int code, Map<String, ?> fields, byte[] body) {
         try {
             write(dialect, code, fields, body);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot send request " + code + " " + fields, e);
         }
-        return () -> answerTo(code, fields);
+        int request = opaque;
+        return () -> answerTo(request, code, fields);
     }
 
     /** Requests that the broker sends meanwhile are passed over. */
-    private Answer answerTo(int code, Map<String, ?> fields) {
+    private Answer answerTo(int request, int code, Map<String, ?> fields) {
         try {
-            while (true) {
+            while (!answers.containsKey(request)) {
                 int frameBytes = in.readInt();
                 int headerBytes = in.readInt() & 0xFFFFFF;
                 JsonObject header = WireJson.object(in.readNBytes(headerBytes));
                 byte[] answer = in.readNBytes(frameBytes - 4 - headerBytes);
-                if ((header.intOr("flag", 0) & 1) != 0 && header.intOr("opaque", 0) == opaque) {
-                    return new Answer(
-                            header.intOr("code", 0),
-                            header.stringOr("remark", ""),
-                            header.objectOrEmpty("extFields").toTexts(),
-                            answer);
+                if ((header.intOr("flag", 0) & 1) != 0) {
+                    answers.put(
+                            header.intOr("opaque", 0),
+                            new Answer(
+                                    header.intOr("code", 0),
+                                    header.stringOr("remark", ""),
+                                    header.objectOrEmpty("extFields").toTexts(),
+                                    answer));
                 }
             }
+            return answers.remove(request);
         } catch (IOException e) {
             throw new UncheckedIOException("no answer to request " + code + " " + fields, e);
         }
