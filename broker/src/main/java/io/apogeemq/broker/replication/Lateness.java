@@ -34,15 +34,16 @@ final class Lateness {
     private static final int CHANCE_CHECKS = 8;
 
     /** @param inSpell its number in its spell, from 1 */
-    private record Check(long nanos, int inSpell) {}
+    private record Check(long nanos, int inSpell, boolean isAtFault) {}
 
     private final Deque<Check> late = new ArrayDeque<>();
     private int spell; // the length of the present one; 0: on time
 
-    void note(long now, boolean isLate) {
+    /** @param isAtFault whether this check counts against it when it is compared with another */
+    void note(long now, boolean isLate, boolean isAtFault) {
         spell = isLate ? spell + 1 : 0;
         if (isLate) {
-            late.add(new Check(now, spell));
+            late.add(new Check(now, spell, isAtFault));
         }
         while (!late.isEmpty() && now - late.element().nanos() > MEMORY_NANOS) {
             late.remove();
@@ -78,11 +79,15 @@ final class Lateness {
                 + (checks.get(0).inSpell() > length ? 1 : 0);
     }
 
-    /** Whether it was late far more often than another: in the last minute, or beyond doubt in the last 10 s. */
+    /** Whether it was at fault far more often than another was late: in the last minute, or beyond doubt in the last 10 s. */
     boolean exceeds(Lateness other, long now) {
         long from = now - WINDOW_NANOS;
-        return late.size() >= CHANCE_CHECKS + MARGIN * other.late.size()
-                || countSince(from) >= UNBROKEN_CHECKS + MARGIN * other.countSince(from);
+        return faultsSince(now - MEMORY_NANOS) >= CHANCE_CHECKS + MARGIN * other.late.size()
+                || faultsSince(from) >= UNBROKEN_CHECKS + MARGIN * other.countSince(from);
+    }
+
+    private long faultsSince(long nanos) {
+        return since(nanos).filter(Check::isAtFault).count();
     }
 
     long countSince(long nanos) {

@@ -50,6 +50,7 @@ final class SlowSlaves {
     private static final class Slave {
         private Lateness lateness = new Lateness();
         private Progress progress;
+        private long endAtLastCheck;
         private boolean hadOutage;
         private Probation probation; // the latest; null: it was never slow
 
@@ -62,13 +63,18 @@ final class SlowSlaves {
             return progress.isInSync() || isSlow(now) || lateness.isInLongSpell();
         }
 
-        void note(long now, boolean isLate) {
+        /** Two that are equally slow can lie on either side of being late, so being on time is not enough. */
+        boolean isClearlyAheadOf(Slave late, long logEnd) {
+            return progress.end() >= logEnd || endAtLastCheck > late.progress.end();
+        }
+
+        void note(long now, boolean isLate, boolean isAtFault) {
             if (hadOutage && !isLate) {
                 hadOutage = false;
                 probation = null;
                 lateness = new Lateness();
             }
-            lateness.note(now, isLate);
+            lateness.note(now, isLate, isAtFault);
         }
 
         void blame(long now) {
@@ -125,16 +131,22 @@ final class SlowSlaves {
             return;
         }
         for (Slave slave : slaves.values()) {
-            slave.note(now, slave.isWatched(now) && slave.progress.end() < checkedEnd);
+            boolean isLate = slave.isWatched(now) && slave.progress.end() < checkedEnd;
+            slave.note(now, isLate, isLate && (slave.isSlow(now) || trails(slave, logEnd)));
         }
         for (Slave slave : slaves.values()) {
             boolean isStillLate = slave.isSlow(now) && slave.lateness.isLate();
             if (isStillLate || slave.lateness.isChronic(now) || slave.lateness.recurs()) {
                 compare(slave, needed, now);
             }
+            slave.endAtLastCheck = slave.progress.end();
         }
         checkedEnd = logEnd;
         checkedNanos = now;
+    }
+
+    private boolean trails(Slave late, long logEnd) {
+        return slaves.values().stream().anyMatch(it -> it.isClearlyAheadOf(late, logEnd));
     }
 
     private void compare(Slave suspect, int needed, long now) {

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Slaves 1 and 2 of a log that grows. In a pattern, each character is one check: {@code x} is late. */
+/**
+ * Slaves 1 and 2 of a log that grows. In a pattern, each character is one check: {@code o} is just in time,
+ * {@code x} is late, and {@code X} is later still.
+ */
 class SlowSlavesTest {
     private static final String ON_TIME = ".";
     private static final String STUTTER = "x".repeat(15) + ".".repeat(15);
@@ -34,8 +37,9 @@ class SlowSlavesTest {
         }
 
         void play(String pattern, int check) {
-            if (pattern.charAt(check % pattern.length()) != 'x') {
-                end = logEnd;
+            int checksBehind = ".oxX".indexOf(pattern.charAt(check % pattern.length()));
+            end = Math.max(0, logEnd - checksBehind);
+            if (checksBehind <= 1) {
                 heardNanos = clock.nanoTime();
             }
         }
@@ -125,6 +129,12 @@ class SlowSlavesTest {
     }
 
     @Test
+    void aSlaveStaysIfTheOtherIsHardlyFaster() {
+        assertFalse(play(900, "x".repeat(99) + "X", "o"));
+        assertTrue(play(20, "X", "o"));
+    }
+
+    @Test
     void aFewMoreHiccupsThanTheOtherHasAreChance() {
         assertFalse(play(60, ".........x", ".x" + ".".repeat(58)));
     }
@@ -186,9 +196,10 @@ class SlowSlavesTest {
         boolean wasSlow = false;
         for (int check = 0; check < checks; check++) {
             clock.advance(SlowSlaves.CHECK_INTERVAL);
+            logEnd++;
             one.play(ofOne, check);
             two.play(ofTwo, check);
-            slow.check(++logEnd, needed, maxLag);
+            slow.check(logEnd, needed, maxLag);
             wasSlow |= slow.isSlow(1) || slow.isSlow(2);
         }
         return wasSlow;
