@@ -158,6 +158,7 @@ class PrometheusIT {
         assertTrue(names.remove("apogee_consumer_lost_messages")); // exists only after a loss
         assertTrue(names.remove("apogee_standby_lag_seconds")); // StandbySiteTest sees it
         assertTrue(names.remove("apogee_plan_waiting")); // PlanMetricsTest sees it
+        assertTrue(names.remove("apogee_controller_node_sick")); // SickNodeIT sees it
         names.removeIf(it -> it.startsWith("apogee_consumer_in_trouble")); // FaultsIT raises it
         return names;
     }
