@@ -10,8 +10,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Slaves 1 and 2 of a log that grows. In a pattern, each character is one check: {@code o} is just in time,
- * {@code x} is late, and {@code X} is later still.
+ * Slaves 1 and 2 of a log that grows by a byte each millisecond. In a pattern, each character is one check:
+ * {@code x} stands still and is late, {@code o} is just in time, and {@code l} is just too late.
  */
 class SlowSlavesTest {
     private static final String ON_TIME = ".";
@@ -37,9 +37,16 @@ class SlowSlavesTest {
         }
 
         void play(String pattern, int check) {
-            int checksBehind = ".oxX".indexOf(pattern.charAt(check % pattern.length()));
-            end = Math.max(0, logEnd - checksBehind);
-            if (checksBehind <= 1) {
+            char state = pattern.charAt(check % pattern.length());
+            long behind =
+                    switch (state) {
+                        case 'x' -> Math.max(150, logEnd - end);
+                        case 'l' -> 110;
+                        case 'o' -> 90;
+                        default -> 1;
+                    };
+            end = Math.max(0, logEnd - behind);
+            if (state != 'x') {
                 heardNanos = clock.nanoTime();
             }
         }
@@ -130,8 +137,17 @@ class SlowSlavesTest {
 
     @Test
     void aSlaveStaysIfTheOtherIsHardlyFaster() {
-        assertFalse(play(900, "x".repeat(99) + "X", "o"));
-        assertTrue(play(20, "X", "o"));
+        assertFalse(play(900, "l".repeat(99) + "x", "o"));
+        assertTrue(play(20, "x", "o"));
+    }
+
+    @Test
+    void aSlowSlaveStaysOutWhileItIsJustTooLate() {
+        play(21, "x", ON_TIME);
+
+        play(900, "l", "o");
+
+        assertTrue(slow.isSlow(1));
     }
 
     @Test
@@ -196,7 +212,7 @@ class SlowSlavesTest {
         boolean wasSlow = false;
         for (int check = 0; check < checks; check++) {
             clock.advance(SlowSlaves.CHECK_INTERVAL);
-            logEnd++;
+            logEnd += SlowSlaves.CHECK_INTERVAL.toMillis();
             one.play(ofOne, check);
             two.play(ofTwo, check);
             slow.check(logEnd, needed, maxLag);
