@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Threads: any thread publishes and confirms; has the threads {@code flush} and {@code dispatch}.
  */
 final class LogPipeline {
-    private static final Duration INDEX_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration DISPATCH_PATIENCE = Duration.ofSeconds(1);
 
     final OffsetWatermark flushed;
     final OffsetWatermark dispatched;
@@ -183,11 +183,16 @@ final class LogPipeline {
 
     /** Waits until the index has all that consumers can read. May block for a moment. */
     void awaitIndex() {
-        long shown = dispatchThread.shownBelow();
-        if (shown > dispatched.value()) {
+        awaitDispatched(dispatchThread.shownBelow());
+    }
+
+    /** Gives the dispatch a moment to reach an offset, and returns how far it is. */
+    long awaitDispatched(long offset) {
+        if (offset > dispatched.value()) {
             dispatchThread.wake();
-            clock.awaitEnd(dispatched.reach(shown), INDEX_PATIENCE);
+            clock.awaitEnd(dispatched.reach(offset), DISPATCH_PATIENCE);
         }
+        return dispatched.value();
     }
 
     CompletableFuture<Void> flush() {

@@ -265,7 +265,7 @@ final class StoreParts {
                                 commitLog,
                                 opened.queues(),
                                 opened.deletedTopics(),
-                                pipeline.dispatched::value),
+                                () -> pipeline.awaitDispatched(commitLog.writtenOffset())),
                         config.delayLevels(),
                         config.scrub(),
                         clock,

@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
  * <p>Threads: immutable; {@link #now} is called by the thread of a verification.
  *
  * @param queueFileBytes size of one queue file
- * @param dispatched end of the dispatched log
+ * @param dispatched end of the dispatched log; waits a moment for the latest records
  */
 public record OpenStore(
         StoreFiles files,

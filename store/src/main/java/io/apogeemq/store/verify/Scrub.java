@@ -150,6 +150,7 @@ public final class Scrub implements AutoCloseable {
         nextNanos = now + config.interval().toNanos();
         findings = new Findings(KEPT_PER_KIND, this::report);
         meter = new ReadMeter();
+        publish(true, false, ""); // a request that comes while this one waits gets the next number
         try {
             verifier =
                     StoreVerifier.of(

@@ -71,6 +71,21 @@ class ScrubTest {
         }
     }
 
+    /** A slave's dispatch takes its time while nobody waits for it. */
+    @Test
+    void coversWhatWasStoredJustBefore() throws Exception {
+        try (MessageStore store = open(config(directory))) {
+            fill(store, 1);
+            for (int records = 2; records <= 4; records++) {
+                store.limitConfirmed(store.offsets().max());
+                append(store, "t0", 0, "the latest");
+                store.confirmUpTo(store.offsets().max());
+
+                assertEquals(records, verify(store).records());
+            }
+        }
+    }
+
     /** Consumers who filter by tag never get to the record, so that reading does not reveal it. */
     @Test
     void restoresTheTagOfAQueueEntry() throws Exception {
