@@ -129,6 +129,7 @@ class LastCopyTest extends TwoSites {
         east.admin("backup", "-c", "Cluster", "-d", backups.toString());
         send(east, 20);
         awaitCopied(a, b);
+        west.awaitDispatched(b);
         east.stop("a");
         restore(backups, store("restored"));
         String restored = east.start("restored", settings).address();
