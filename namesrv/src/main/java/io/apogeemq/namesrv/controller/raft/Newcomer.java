@@ -55,6 +55,11 @@ final class Newcomer {
         return isNew;
     }
 
+    /** The result of the last check, for io threads: a check may wait for the disk. */
+    boolean wasNew() {
+        return isNew;
+    }
+
     /**
      * A leader has sent entries or a heartbeat. This member has caught up when it has applied an entry
      * of that leader's own term, and all that the leader had committed before.

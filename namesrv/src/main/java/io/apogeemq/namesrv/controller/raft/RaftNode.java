@@ -134,6 +134,7 @@ public final class RaftNode implements Consensus {
                             divergence);
             this.changes = new MemberChanges(config, client, identity, roster, this::division);
             this.server = newServer(Roster.peers(firstMembers(others)));
+            RatisSettings.useTimeout(awaitDivision(), calls::electionMillis);
         } catch (IOException e) {
             throw new MqException(
                     ErrorCategory.FAULT,
@@ -199,6 +200,16 @@ public final class RaftNode implements Consensus {
                 .build();
     }
 
+    /** Ratis builds it in the background. Once the port is open, an io thread would wait for that. */
+    private RaftServer.Division awaitDivision() throws IOException {
+        try {
+            return server.getDivision(groupId);
+        } catch (IOException | RuntimeException e) {
+            closeServer();
+            throw e;
+        }
+    }
+
     /** Whether the member has been in a group, has caught up, and has not given up its data. Reads the disk. */
     public static boolean hasData(RaftConfig config) {
         return Files.exists(dataOf(config))
@@ -223,7 +234,6 @@ public final class RaftNode implements Consensus {
     public void start(RaftListener listener) {
         machine.listen(listener, newcomer);
         try {
-            RatisSettings.useTimeout(server.getDivision(groupId), calls::electionMillis);
             server.start();
             identity.save();
             link.open(server);
@@ -458,7 +468,7 @@ public final class RaftNode implements Consensus {
 
     @Override
     public boolean isNewcomer() {
-        return newcomer.isNew();
+        return newcomer.wasNew();
     }
 
     @Override

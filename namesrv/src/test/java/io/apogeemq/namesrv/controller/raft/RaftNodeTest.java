@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.namesrv.controller.model.ControllerState;
+import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.transport.EventLoops;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -29,6 +33,31 @@ class RaftNodeTest extends RaftGroupFixture {
         start("n0");
 
         assertEquals(1, confirmedState().groups().size());
+    }
+
+    /** Its port opens before the start, and is served by the thread that sends the heartbeats of a node's brokers. */
+    @Test
+    void aMemberAnswersWithoutWaitingBeforeItsStart() {
+        choosePorts(1);
+        var config = new RaftConfig("test", "n0", peers, folder, RaftConfig.Start.LISTED);
+        try (var loops = new EventLoops("io", 1, EventLoops.Transport.NIO);
+                Caller client = Machine.of(loops).client()) {
+            waitsOfThisThread(); // loads the classes
+            try (var node = new RaftNode(config, client)) {
+                long before = waitsOfThisThread();
+
+                List<?> answers = List.of(node.isLeading(), node.isNewcomer(), node.members());
+
+                assertEquals(before, waitsOfThisThread());
+                assertEquals(List.of(false, true, peers), answers);
+            }
+        }
+    }
+
+    private static long waitsOfThisThread() {
+        return ManagementFactory.getThreadMXBean()
+                .getThreadInfo(Thread.currentThread().getId())
+                .getWaitedCount();
     }
 
     @Test
