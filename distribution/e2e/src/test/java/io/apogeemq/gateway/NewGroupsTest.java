@@ -92,7 +92,8 @@ class NewGroupsTest {
         client.receive(receiving("G", "Plain", "a").setBatchSize(1), 2);
 
         assertFalse(isOrderly(a, "G"));
-        assertEquals(List.of(), warnings());
+        // Its messages have a message group, so their sender expects an order.
+        assertEquals(List.of("Plain"), warnings().stream().map(it -> it.about().topic()).toList());
     }
 
     @Test

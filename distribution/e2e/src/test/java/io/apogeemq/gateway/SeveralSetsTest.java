@@ -28,6 +28,10 @@ import io.apogeemq.grpc.Gateway;
 import io.apogeemq.grpc.GatewayConfig;
 import io.apogeemq.grpc.message.Times;
 import io.apogeemq.remoting.client.FaultyProxy;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -176,13 +180,12 @@ class SeveralSetsTest {
 
     @Test
     void aSetThatHasJustClosedTheTopicFailsNoSend() {
-        sendTo("b", "before");
         client.route("T");
 
         cluster.admin.topics().update(b.address(), TopicConfig.of("T", 1, 1, QueuePermission.READ));
 
         for (int i = 0; i < 4; i++) {
-            sendTo("b", "by the old route");
+            assertEquals(ResponseCode.SUCCESS, sendToBWithoutARoute());
             assertCode(Code.OK, client.send(Stubs.message("T", "of an SDK")).getStatus());
         }
     }
@@ -253,6 +256,34 @@ class SeveralSetsTest {
 
     private static List<Integer> attempts(List<Message> messages) {
         return messages.stream().map(it -> it.getSystemProperties().getDeliveryAttempt()).toList();
+    }
+
+    /** A producer may renew its route at any time. */
+    private int sendToBWithoutARoute() {
+        var header =
+                new SendMessageRequestHeader(
+                        "P",
+                        "T",
+                        "TBW102",
+                        1,
+                        0,
+                        0,
+                        1,
+                        0,
+                        0,
+                        false,
+                        SendMessageRequestHeader.NO_LIMIT,
+                        false,
+                        "b");
+        var request =
+                RemotingCommand.request(RequestCode.SEND_MESSAGE_V2, header.asV2(""), new byte[1]);
+        RemotingCommand answer =
+                cluster.admin.connections().call(b.address(), request, Deadline.LONG).join();
+        try {
+            return answer.code();
+        } finally {
+            answer.release();
+        }
     }
 
     private void sendTo(String broker, String body) {
