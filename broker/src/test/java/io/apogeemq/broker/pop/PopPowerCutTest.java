@@ -102,6 +102,8 @@ class PopPowerCutTest {
         }
         for (int step = 0; acknowledged.cardinality() < MESSAGES; step++) {
             assertTrue(step < 20_000, () -> "message " + acknowledged.nextClearBit(0) + " is lost");
+            // Outdated receipts would pile up, until the consumer hardly ever picks a valid one.
+            held.removeIf(it -> clock.millis() - it.popTime > 10_000);
             step();
         }
         disk.giveBack();
