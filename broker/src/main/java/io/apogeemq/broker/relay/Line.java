@@ -41,6 +41,9 @@ final class Line {
     /** Nobody repeats a one-way request. It counts from the last sign of a master. */
     private static final Duration ONE_WAY_PATIENCE = Duration.ofSeconds(5);
 
+    /** A one-way send outlasts a slow change of the master, unless others suffer from its wait. */
+    private static final Duration ONE_WAY_SEND_PATIENCE = Duration.ofSeconds(30);
+
     /** A refusal comes sooner than this, and so does the answer of a pop that finds messages. */
     private static final Duration PROMPT = Duration.ofMillis(100);
 
@@ -65,6 +68,7 @@ final class Line {
     private Caller upstream; // null while there is none
     private Master asked; // has all that is in flight; null at first
     private boolean isTaking; // that master has taken a request since its last refusal
+    private boolean isMasterBusy; // by its last answer, which may hold for only one topic
     private String obstacle = "the lead is moving";
     private boolean isRetryPlanned;
     private boolean isWatchPlanned;
@@ -193,8 +197,8 @@ final class Line {
             relay.noteResigned(asked);
         }
         // A master of 0.5.0 does not know that the request is one-way, and lets it expire.
-        if (PassedOn.isTurnedAway(answer)
-                || (request.isRepeatedIfBusy() && answer.code() == ResponseCode.SYSTEM_BUSY)) {
+        isMasterBusy = request.isRepeatedIfBusy() && answer.code() == ResponseCode.SYSTEM_BUSY;
+        if (isMasterBusy || PassedOn.isTurnedAway(answer)) {
             putBack(place, request, answer.remark());
             answer.release();
             return;
@@ -207,6 +211,7 @@ final class Line {
     }
 
     private void onFailure(long place, Passed request, Throwable failure) {
+        isMasterBusy = false;
         if (RemotingException.isUnsent(failure)) {
             putBack(place, request, RemotingException.causeOf(failure).getMessage());
             return;
@@ -262,12 +267,13 @@ final class Line {
             handOverNanos = now;
         }
         boolean isSlow = isCurrent && !inFlight.isEmpty() && now - aloneNanos > PROMPT.toNanos();
+        boolean holdsUpOthers = resumeAtHeld != NOT_PAUSED || (isCurrent && isMasterBusy);
         for (var entries = waiting.entrySet().iterator(); entries.hasNext(); ) {
             var entry = entries.next();
             long place = entry.getKey();
             Passed request = entry.getValue();
             boolean isBehind = isCurrent && inFlight.containsKey(request.topic());
-            if (isOverdue(request, isBehind, now) || isOutOfTime()) {
+            if (isOverdue(request, isBehind, holdsUpOthers, now) || isOutOfTime()) {
                 entries.remove();
                 held--;
                 request.fail(PassedOn.notTaken(isBehind ? "an earlier request waits" : obstacle));
@@ -280,10 +286,12 @@ final class Line {
     }
 
     /** @param isBehind whether it waits for the master's answer to an earlier request of its topic */
-    private boolean isOverdue(Passed request, boolean isBehind, long now) {
+    private boolean isOverdue(Passed request, boolean isBehind, boolean holdsUpOthers, long now) {
         long waited = now - request.arrivedNanos();
         if (request.isOneWay()) {
-            return !isBehind && Math.min(waited, now - takenNanos) >= ONE_WAY_PATIENCE.toNanos();
+            Duration patience =
+                    request.isSend() && !holdsUpOthers ? ONE_WAY_SEND_PATIENCE : ONE_WAY_PATIENCE;
+            return !isBehind && Math.min(waited, now - takenNanos) >= patience.toNanos();
         }
         if (request.canLeave() && !isBehind) {
             return waited >= SHORT_PATIENCE.toNanos();

@@ -79,6 +79,10 @@ final class Passed {
         return !reply.isWanted();
     }
 
+    boolean isSend() {
+        return RequestCode.carriesMessages(request.code());
+    }
+
     /** Whether its sender would rather try another replica set than wait. */
     boolean canLeave() {
         return request.fields().has(SendMessageRequestHeader.CAN_LEAVE);

@@ -2,6 +2,7 @@ package io.apogeemq.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.message.MessageProperties;
@@ -233,11 +234,7 @@ class RelayTest {
     void aSendIsRefusedSoonWhileAKilledMasterHasNoSuccessor() {
         play(
                 client -> {
-                    for (BrokerHost successor : cluster.brokers.subList(0, 2)) {
-                        cluster.separate(successor, ControllerGroup.HOSTS, 5 * Timeline.SECOND);
-                    }
-                    master.kill(ScriptedCluster.FOR_GOOD);
-                    cluster.time.sleep(50 * Timeline.MILLISECOND);
+                    loseMasterFor(5);
                     long begin = cluster.time.now();
 
                     assertAnswer(
@@ -245,6 +242,60 @@ class RelayTest {
                             call(client, slave, message(TOPIC, "a")));
                     assertTrue(cluster.time.now() - begin < Timeline.SECOND);
                 });
+    }
+
+    @Test
+    void oneWaySendsOutlastASlowElection() {
+        play(
+                client -> {
+                    List<String> sent = names(20);
+                    sendOneWayWithoutAMaster(client, sent, 15);
+
+                    assertEquals(sent, cluster.queue(slave));
+                });
+    }
+
+    @Test
+    void oneWaySendsDoNotWaitForAMasterForever() {
+        play(
+                client -> {
+                    sendOneWayWithoutAMaster(client, names(20), 35);
+                    String later = cluster.sendOneWay(slave);
+                    cluster.pass(2);
+
+                    assertEquals(List.of(later), cluster.queue(slave));
+                });
+    }
+
+    /** A full connection is not read, and it also carries pulls that the slave could serve. */
+    @Test
+    void aFullConnectionGivesUpItsOldestOneWaySendsSooner() {
+        play(
+                client -> {
+                    loseMasterFor(20);
+                    List<String> sent = names(10_001);
+                    sent.forEach(it -> client.oneway(slave.address(), message(TOPIC, it)));
+                    cluster.pass(20);
+                    cluster.await("sends are stored", () -> !cluster.queue(slave).isEmpty());
+
+                    assertNotEquals(sent.get(0), cluster.queue(slave).get(0));
+                });
+    }
+
+    private void sendOneWayWithoutAMaster(Caller client, List<String> names, int seconds) {
+        loseMasterFor(seconds);
+        names.forEach(it -> client.oneway(slave.address(), message(TOPIC, it)));
+        cluster.pass(1);
+        client.close(); // as Apache's client does when another of its requests times out
+        cluster.pass(seconds + 10);
+    }
+
+    private void loseMasterFor(int seconds) {
+        for (BrokerHost successor : cluster.brokers.subList(0, 2)) {
+            cluster.separate(successor, ControllerGroup.HOSTS, seconds * Timeline.SECOND);
+        }
+        master.kill(ScriptedCluster.FOR_GOOD);
+        cluster.time.sleep(50 * Timeline.MILLISECOND);
     }
 
     @Test
