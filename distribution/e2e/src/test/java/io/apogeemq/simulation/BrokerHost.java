@@ -127,6 +127,7 @@ final class BrokerHost {
         network.setPower(ip, true);
         process = new SimulatedProcess(time, network, ip);
         process.haltWhen(disk::isOff);
+        disk.meter().nameThreadsBy(process::currentThread);
         process.setClockError(clockError);
 
         process.run(

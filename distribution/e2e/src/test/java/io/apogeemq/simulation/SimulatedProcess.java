@@ -173,6 +173,11 @@ final class SimulatedProcess implements Machine, Clock {
 
     // ---- threads
 
+    /** Empty for a thread without a name. */
+    String currentThread() {
+        return current == null ? "" : current.name();
+    }
+
     SimulatedThread newThread(String name) {
         return new SimulatedThread(time, name);
     }

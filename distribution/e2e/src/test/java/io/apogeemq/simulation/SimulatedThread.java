@@ -23,6 +23,10 @@ final class SimulatedThread {
         this.name = name;
     }
 
+    String name() {
+        return name;
+    }
+
     boolean isFlush() {
         return name.endsWith("/flush");
     }

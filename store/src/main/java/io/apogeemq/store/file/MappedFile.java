@@ -36,7 +36,6 @@ public final class MappedFile {
     private final int fileBytes;
     private final StoreFile file;
     private final FileMap map;
-    private final ByteBuffer buffer;
 
     private final AtomicInteger leases = new AtomicInteger(1); // 1 for the owner
     private final MappedSlice.Lease lease = this::release;
@@ -49,7 +48,6 @@ public final class MappedFile {
         this.fileBytes = fileBytes;
         this.file = file;
         this.map = map;
-        this.buffer = map.buffer();
     }
 
     /** Opens a file that has its full length. */
@@ -110,7 +108,7 @@ public final class MappedFile {
 
     /** The map; absolute access only, and only with a lease or as the owner. */
     public ByteBuffer buffer() {
-        return buffer;
+        return map.buffer();
     }
 
     /** End of the allocated blocks. */
@@ -172,7 +170,7 @@ public final class MappedFile {
             for (int page = at; page < end; page += PAGE_BYTES) {
                 int pageEnd = Math.min(page + PAGE_BYTES, end);
                 if ((isReadable || isReadable(page, pageEnd, scratch)) && !isZero(page, pageEnd)) {
-                    file.write(buffer.slice(page, pageEnd - page), page);
+                    file.write(buffer().slice(page, pageEnd - page), page);
                 }
             }
         }
@@ -204,6 +202,7 @@ public final class MappedFile {
     }
 
     private boolean isZero(int from, int to) {
+        ByteBuffer buffer = buffer();
         int at = from;
         while (at + Long.BYTES <= to && buffer.getLong(at) == 0) {
             at += Long.BYTES;
@@ -234,7 +233,7 @@ public final class MappedFile {
 
     /** A slice that owns the lease which the caller got from {@link #tryLease}. */
     public MappedSlice leasedSlice(int position, int length) {
-        return new MappedSlice(lease, buffer.slice(position, length), firstOffset + position);
+        return new MappedSlice(lease, buffer().slice(position, length), firstOffset + position);
     }
 
     /** Returns a lease; the last one unmaps the file. */

@@ -69,6 +69,7 @@ public final class SimulatedDisk implements StoreFiles {
     private final SplittableRandom random;
     private final String bootId;
     private final int mounts;
+    private final DiskMeter meter;
 
     private long operations;
     private long cutAt = NEVER;
@@ -84,11 +85,23 @@ public final class SimulatedDisk implements StoreFiles {
 
     /** An empty disk. */
     public SimulatedDisk(long seed) {
-        this(new SimulatedDirectory(), new DirectBuffers(), seed, "boot-" + seed, 1);
+        this(
+                new SimulatedDirectory(),
+                new DirectBuffers(),
+                seed,
+                "boot-" + seed,
+                1,
+                new DiskMeter());
     }
 
     private SimulatedDisk(
-            SimulatedDirectory root, DirectBuffers buffers, long seed, String bootId, int mounts) {
+            SimulatedDirectory root,
+            DirectBuffers buffers,
+            long seed,
+            String bootId,
+            int mounts,
+            DiskMeter meter) {
+        this.meter = meter;
         this.mounts = mounts;
         this.bootId = bootId;
         this.root = root;
@@ -97,6 +110,15 @@ public final class SimulatedDisk implements StoreFiles {
     }
 
     // ---- what a test can do to it
+
+    public DiskMeter meter() {
+        return meter;
+    }
+
+    /** All files leave the page cache, as far as the {@link #meter} and {@link FileMap#isCached} tell. */
+    public void emptyCache() {
+        meter.evict(filesBelow(Path.of("/")));
+    }
 
     /** Operations that changed something so far. */
     public long operations() {
@@ -234,7 +256,8 @@ public final class SimulatedDisk implements StoreFiles {
 
     /** The same loss without a reboot: the volume has failed and is mounted again. */
     public SimulatedDisk afterRemount(long seed) {
-        return new SimulatedDisk(afterPowerCut(seed).root, buffers, seed, bootId, mounts + 1);
+        return new SimulatedDisk(
+                afterPowerCut(seed).root, buffers, seed, bootId, mounts + 1, meter);
     }
 
     /** The disk on which nothing is but what was forced or written back. */
@@ -246,7 +269,7 @@ public final class SimulatedDisk implements StoreFiles {
         double everywhere = choice.nextDouble();
         Map<Node, Node> done = new IdentityHashMap<>();
         SimulatedDirectory left = cut(root, choice, style, everywhere, done);
-        return new SimulatedDisk(left, buffers, seed, "boot-" + seed, 1);
+        return new SimulatedDisk(left, buffers, seed, "boot-" + seed, 1, meter);
     }
 
     private SimulatedDirectory cut(
@@ -297,7 +320,7 @@ public final class SimulatedDisk implements StoreFiles {
     public SimulatedDisk afterKill(long seed) {
         Map<Node, Node> done = new IdentityHashMap<>();
         return new SimulatedDisk(
-                (SimulatedDirectory) copy(root, done), buffers, seed, bootId, mounts);
+                (SimulatedDirectory) copy(root, done), buffers, seed, bootId, mounts, meter);
     }
 
     private Node copy(Node node, Map<Node, Node> done) {
@@ -357,9 +380,12 @@ public final class SimulatedDisk implements StoreFiles {
     @Override
     public Optional<byte[]> read(Path path) {
         checkPower();
-        return nodeOf(path) instanceof SimulatedFile file
-                ? Optional.of(file.bytes())
-                : Optional.empty();
+        if (!(nodeOf(path) instanceof SimulatedFile file)) {
+            return Optional.empty();
+        }
+        meter.add(DiskMeter.Work.OPENS, path, 1);
+        meter.read(path, 0, file.length());
+        return Optional.of(file.bytes());
     }
 
     @Override
@@ -487,6 +513,7 @@ public final class SimulatedDisk implements StoreFiles {
         private final SimulatedFile file;
 
         Handle(Path path, SimulatedFile file) {
+            meter.add(DiskMeter.Work.OPENS, path, 1);
             this.path = path;
             this.file = file;
         }
@@ -508,7 +535,9 @@ public final class SimulatedDisk implements StoreFiles {
         @Override
         public int read(ByteBuffer target, long position) {
             checkPower();
-            return file.read(target, position);
+            int bytes = file.read(target, position);
+            meter.read(path, position, bytes);
+            return bytes;
         }
 
         @Override
@@ -516,6 +545,7 @@ public final class SimulatedDisk implements StoreFiles {
             checkPower();
             checkSpace();
             operation();
+            meter.written(path, position, source.remaining());
             file.write(source, position);
         }
 
@@ -529,6 +559,7 @@ public final class SimulatedDisk implements StoreFiles {
             if (!lostForces.test(path)) {
                 file.force();
             }
+            meter.add(DiskMeter.Work.FLUSHES, path, 1);
             duringForce.run();
         }
 
@@ -555,7 +586,13 @@ public final class SimulatedDisk implements StoreFiles {
 
         @Override
         public ByteBuffer buffer() {
+            meter.mapUsed(path);
             return buffer;
+        }
+
+        @Override
+        public boolean isCached(int position) {
+            return meter.isCached(path, position);
         }
 
         @Override
@@ -568,6 +605,7 @@ public final class SimulatedDisk implements StoreFiles {
             if (!lostForces.test(path)) {
                 file.force(from, length);
             }
+            meter.add(DiskMeter.Work.FLUSHES, path, 1);
             duringForce.run();
         }
 
