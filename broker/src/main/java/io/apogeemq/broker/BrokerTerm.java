@@ -492,7 +492,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         leaveStore(true);
     }
 
-    /** Stops the features, so that the store can close. The relay goes on serving the clients that stay. */
+    /** Stops the features, so that the store can close or resign. The relay goes on serving the clients that stay. */
     void leaveStore(boolean consumersStay) {
         keepsConsumers = consumersStay;
         ports.passOn();

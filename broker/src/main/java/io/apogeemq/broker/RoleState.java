@@ -41,7 +41,9 @@ record RoleState(Phase phase, Role role, boolean isStandby) {
         /** The store is closed and opened, which drops every lock, waiting response and timer. */
         REOPEN,
         /** The same, and the closed store is changed as the last term has asked. */
-        CHANGE_STORE
+        CHANGE_STORE,
+        /** As {@link #REOPEN}, but the store stays open if its master has resigned and all of its log is confirmed. */
+        DEMOTE
     }
 
     RoleState in(Phase next) {
@@ -61,6 +63,9 @@ record RoleState(Phase phase, Role role, boolean isStandby) {
         boolean follows = !next.isMaster() || (isStandby && !isPromoted);
         if (follows && asksForStoreChange) {
             return Transition.CHANGE_STORE;
+        }
+        if (phase != Phase.FAILED && isMaster() && !next.isMaster()) {
+            return Transition.DEMOTE;
         }
         return phase == Phase.FAILED || (isMaster() && !isPromoted)
                 ? Transition.REOPEN

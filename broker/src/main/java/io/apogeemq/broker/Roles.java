@@ -218,16 +218,19 @@ final class Roles implements AutoCloseable {
                 asked.promotion().filter(it -> from.isStandby() && isSameRole);
         Transition transition = from.to(next, promoted.isPresent(), asked.change().isPresent());
         Optional<BrokerTerm> before = term().filter(it -> transition == Transition.IN_PLACE);
+        boolean keepsProducers = keepsProducers(from);
         if (before.isPresent()) {
             term.leave();
-        } else if (keepsProducers(from)) {
+        } else if (keepsProducers) {
             isHandingOver |= from.isMaster();
             term.leaveStore(isHandingOver);
         } else {
             closeTerm();
         }
         wanted.updateAndGet(it -> Wanted.only(it.role())); // also what was repeated meanwhile
-        if (transition != Transition.IN_PLACE) {
+        if (transition == Transition.DEMOTE && keepsProducers && store.get().resign()) {
+            store.applyAll(); // the tables are loaded again, since a journal never follows twice
+        } else if (transition != Transition.IN_PLACE) {
             if (openPorts().isEmpty()) {
                 store.lender().open(config.bindAddress(), settings);
             }

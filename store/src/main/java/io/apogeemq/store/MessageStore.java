@@ -226,6 +226,16 @@ public final class MessageStore
     }
 
     /**
+     * Lets a started store {@link #follow} again, and drops its user's holds and listeners. Call when that user has
+     * stopped, and sets no more limits.
+     *
+     * @return false if the store must be closed instead, because it is failing or a record is unconfirmed
+     */
+    public boolean resign() {
+        return parts.resign();
+    }
+
+    /**
      * Brings a block of the log into the page cache for one who reads all of it, and returns where it ends. A page fault
      * in the map would hold up a garbage collection, and with it every thread. Not for io threads.
      */

@@ -404,6 +404,28 @@ final class StoreParts {
         retention.lead();
     }
 
+    boolean resign() {
+        follow();
+        commitLog.appends().writeStaged(); // waits for an append that has passed the gate
+        pipeline.confirm();
+        // Sends wait for offsets, so the next master's bytes would confirm one that still waits.
+        if (pipeline.visibility.confirmedOffset() < commitLog.appendedOffset()
+                || !gate.isSound()
+                || !pipeline.dispatchThread.trouble().isEmpty()
+                || !failingTasks.endedThreads().isEmpty()) {
+            return false;
+        }
+        pipeline.visibility.assumeConfirmed();
+        retention.forgetHolders();
+        opened.lightQueues().removeListeners();
+        lightQueues.limitCopies(() -> Integer.MAX_VALUE);
+        wholeQueues.use(null);
+        onWritten = () -> {};
+        failingTasks.reset();
+        watchTasks();
+        return true;
+    }
+
     void close() {
         if (!closed.compareAndSet(false, true)) {
             return;

@@ -482,6 +482,25 @@ class RetentionTest {
         assertTrue(store.offsets().min() > 0);
     }
 
+    @Test
+    void aFormerMasterDropsItsHoldsButDeletesOnlyWhatTheNextOneHas() {
+        fill("t", 300);
+        settle();
+        clock.advance(Duration.ofDays(2));
+        store.keepFrom(() -> 0);
+        files.totalBytes = 1000L << 20;
+        files.usableBytes.set(50L << 20);
+        // It resigns in the middle of a round, which has begun as a master's.
+        store.retention().keepUnexpiredWhile(() -> !store.resign());
+
+        deleteExpired();
+        assertEquals(0, store.offsets().min());
+
+        store.retention().followMaster(128 * 1024);
+        deleteExpired();
+        assertEquals(128 * 1024, store.offsets().min());
+    }
+
     private static AppendRequest copyOf(AppendRequest message) {
         return new AppendRequest(
                 message.topic(),

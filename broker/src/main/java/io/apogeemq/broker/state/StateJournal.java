@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  * changeLocally   not in the log; slaves get it when they connect. For what a start derives
  * </pre>
  *
- * <p>Lives as long as the open store: it follows, may then lead, and never follows again.
+ * <p>It follows, may then lead, and never follows again. A former master gets a new one.
  *
  * <p>Threads: not for io threads. {@code lock} orders all changes, and is not held while waiting for a flush or a replica.
  */

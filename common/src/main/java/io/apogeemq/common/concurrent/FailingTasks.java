@@ -114,6 +114,12 @@ public final class FailingTasks {
         watched.put(task, problem);
     }
 
+    /** Forgets the watched tasks and all failures, except for threads that have ended. */
+    public void reset() {
+        watched.clear();
+        failures.keySet().retainAll(ended);
+    }
+
     /** Creates loops that are listed if an error ends them. */
     public Loops watching(Loops loops) {
         return (name, turn, onFailure) ->

@@ -148,6 +148,7 @@ final class LogEnd {
                 int position = (int) (appendedOffset - full.firstOffset());
                 boolean isStillFull =
                         current == full
+                                && !gate.isFollowing()
                                 && waiting.isEmpty()
                                 && !writeFailed
                                 && position + bytes + RecordLayout.BLANK_BYTES > config.fileBytes()

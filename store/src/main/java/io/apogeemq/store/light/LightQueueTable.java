@@ -112,6 +112,10 @@ public final class LightQueueTable implements DerivedStore, LightNumbering.Dispa
         return () -> deletionListeners.remove(listener);
     }
 
+    public void removeListeners() {
+        deletionListeners.clear();
+    }
+
     // ---- opening
 
     @Override

@@ -61,6 +61,10 @@ public final class LogHolds {
         holders.put(name, new Holder(name, oldestNeeded, wake));
     }
 
+    void removeAll() {
+        holders.clear();
+    }
+
     /** Waiting messages below this physical offset are to be carried forward. */
     public long wantedBelow() {
         return wantedBelow;

@@ -88,6 +88,7 @@ public final class RetentionTask implements AutoCloseable {
     private volatile long lookAtLogEnd = Long.MAX_VALUE; // written by: retention
     private volatile RetentionConfig config;
     private volatile boolean hasNewPace; // the present wait was chosen with other settings
+    private final AtomicInteger endedRoles = new AtomicInteger();
     private final AtomicInteger requestedFiles = new AtomicInteger();
     private volatile boolean derivedIsDue; // set by any thread, cleared by the retention thread
     private volatile boolean expiryIsDue; // likewise
@@ -227,6 +228,19 @@ public final class RetentionTask implements AutoCloseable {
             masterLogStart = masterStart;
             loop.wake();
         }
+    }
+
+    /**
+     * Drops what an ended role has set to keep files. Nothing is deleted until {@link #followMaster} or {@link #lead}.
+     * The rules of topics stay until they are replaced, or expired messages would show again.
+     */
+    public void forgetHolders() {
+        followMaster(0);
+        endedRoles.incrementAndGet();
+        holds.removeAll();
+        replicasFrom = () -> Long.MAX_VALUE;
+        keepsUnexpired = () -> false;
+        checkCopies = below -> CompletableFuture.completedFuture(null);
     }
 
     /** Ends {@link #followMaster}. */
@@ -398,6 +412,7 @@ public final class RetentionTask implements AutoCloseable {
     }
 
     private List<RetentionPlan.Removal> plan(RetentionConfig now) throws IOException {
+        int role = endedRoles.get();
         long logEnd = commitLog.writtenOffset();
         DiskUsage logDisk = guard.logDisk();
         DiskUsage rootDisk = guard.rootDisk();
@@ -462,7 +477,7 @@ public final class RetentionTask implements AutoCloseable {
                                 guard.isRefusing(),
                                 !harmless.isEmpty() && !free.isEmpty(),
                                 now);
-        return free;
+        return role == endedRoles.get() ? free : List.of(); // or it may have missed a holder
     }
 
     private RetentionPlan.LogFile agelessUnlessKnown(RetentionPlan.LogFile file) {
