@@ -12,6 +12,7 @@ import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
@@ -275,9 +276,14 @@ public final class TableCopies implements AutoCloseable {
 
     /** Over another link other records may come for the same offsets. */
     private void awaitLog(MasterLink link, long logEnd) throws IOException {
-        clock.await(
-                CompletableFuture.anyOf(store.dispatched().reach(logEnd), link.closed()),
-                LOG_TIMEOUT);
+        var copied = CompletableFuture.anyOf(store.dispatched().reach(logEnd), link.closed());
+        Deadline deadline = Deadline.after(LOG_TIMEOUT, clock);
+        clock.awaitEnd(copied, INTERVAL);
+        while (!copied.isDone() && !deadline.hasPassed()) {
+            journal.replay(); // later, each table would read these records from the disk
+            clock.awaitEnd(copied, INTERVAL);
+        }
+        clock.await(copied, INTERVAL);
         clock.await(CompletableFuture.anyOf(store.flush(), link.closed()), LOG_TIMEOUT);
         if (link.closed().isDone()) {
             throw new IOException("the connection to the master ended");

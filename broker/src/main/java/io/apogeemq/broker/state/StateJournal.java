@@ -432,6 +432,11 @@ public final class StateJournal {
         save(file -> file.isChanged() && file.isWorthWriting());
     }
 
+    /** Whether {@link #saveAll} would spare a start more than a few records. */
+    boolean hasLongReplay() {
+        return read(() -> files.stream().anyMatch(TableFile::hasLongReplay));
+    }
+
     /** Also moves the stamps of unchanged tables, so that a start has nothing to replay. */
     void saveAll() {
         save(file -> (file.isChanged() || file.isStampBehind()) && file.isWorthWriting());

@@ -24,6 +24,12 @@ final class StateThread implements AutoCloseable {
     /** Limits the replay of a table that does not change while others do. */
     private static final Duration STAMP_INTERVAL = Duration.ofMinutes(10);
 
+    /** The same while the journal is busy. */
+    private static final Duration BUSY_STAMP_INTERVAL = Duration.ofMinutes(1);
+
+    /** Early, or a row of short roles would never move the stamps. */
+    private static final Duration FIRST_STAMP = Duration.ofSeconds(5);
+
     private final StateJournal journal;
     private final MessageStore store;
     private final Duration saveInterval;
@@ -45,7 +51,7 @@ final class StateThread implements AutoCloseable {
         this.clock = host.clock();
         this.failures = new LogThrottle(Duration.ofMinutes(1), clock);
         this.savedNanos = clock.nanoTime();
-        this.stampedNanos = savedNanos;
+        this.stampedNanos = savedNanos - BUSY_STAMP_INTERVAL.minus(FIRST_STAMP).toNanos();
         this.thread = host.loop(TASK, this::turn, "offsets are no longer saved");
     }
 
@@ -66,7 +72,7 @@ final class StateThread implements AutoCloseable {
                 journal.tickUnlessEnded();
                 batches.forEach(Runnable::run);
             }
-            if (Duration.ofNanos(now - stampedNanos).compareTo(STAMP_INTERVAL) >= 0) {
+            if (areStampsDue(now - stampedNanos)) {
                 stampedNanos = now;
                 journal.saveAll();
             } else if (isHurried) {
@@ -85,6 +91,11 @@ final class StateThread implements AutoCloseable {
             warn(e);
         }
         return saveInterval.toSeconds() > 0 ? TICK_NANOS : saveInterval.toNanos();
+    }
+
+    private boolean areStampsDue(long ageNanos) {
+        return ageNanos >= STAMP_INTERVAL.toNanos()
+                || (ageNanos >= BUSY_STAMP_INTERVAL.toNanos() && journal.hasLongReplay());
     }
 
     private void warn(RuntimeException e) {

@@ -22,6 +22,11 @@ final class TableFile {
     private static final long NONE = Long.MAX_VALUE;
     private static final long SMALL_TABLE_ROWS = 10_000;
 
+    /** Each change lies elsewhere in the log, so reading it costs as much as writing so many rows. */
+    private static final int ROWS_PER_CHANGE = 100;
+
+    private static final long SHORT_REPLAY_ROWS = 20L * ROWS_PER_CHANGE;
+
     /** The content at one moment; a later one has a higher revision or stamp. */
     record Snapshot(Consumer<JsonOut> members, long stamp, long revision, boolean isUnused)
             implements JsonBody {
@@ -41,7 +46,7 @@ final class TableFile {
     private long aheadTo; // the content has all changes up to there already
     private long revision;
     private long localRevision; // of the last change that no replay brings back
-    private long entriesSinceSnapshot; // of all tables
+    private long replayCost; // of the journal behind the file, in rows
     private long firstUnsaved = NONE; // physical offset
     private volatile boolean isAbsent; // an unused table has no file; written under writeLock
     private volatile long savedRevision; // written under writeLock
@@ -70,7 +75,7 @@ final class TableFile {
      *
      * @param ownLogEnd a file without a stamp, or with one beyond this offset, counts as written there
      * @param oldestStamp of the files read so far. None has passed a record of a table that has no file yet
-     * @return where the replay began
+     * @return where the replay began; 2^63-1 if that is further back than other tables need to go
      */
     long load(long ownLogEnd, long oldestStamp) {
         Optional<Long> read = table.canBeRebuilt() ? file.loadIfReadable() : file.load();
@@ -89,7 +94,7 @@ final class TableFile {
         }
         continueAt(savedStamp);
         table.loaded(file.wasNewest());
-        return savedStamp;
+        return table.rows() > SMALL_TABLE_ROWS ? NONE : savedStamp;
     }
 
     /** Whether the table has never had content, and so has no file. */
@@ -133,7 +138,7 @@ final class TableFile {
 
     /** Applies this table's part of a change. */
     void apply(List<StateEntry> entries, long startOffset, long endOffset) {
-        passed(entries.size());
+        passed(ROWS_PER_CHANGE + entries.size());
         appliedBelow = endOffset;
         List<StateEntry> own = new ArrayList<>();
         for (StateEntry entry : entries) {
@@ -161,18 +166,22 @@ final class TableFile {
 
     /** The journal has grown by so many entries. */
     void passed(int entries) {
-        entriesSinceSnapshot += entries;
+        replayCost += entries;
     }
 
     /** See {@link StateTable#rows}. */
     boolean isWorthWriting() {
         return isAbsent
                 || savedRevision < localRevision
-                || table.rows() - SMALL_TABLE_ROWS <= entriesSinceSnapshot;
+                || table.rows() - SMALL_TABLE_ROWS <= replayCost;
+    }
+
+    boolean hasLongReplay() {
+        return replayCost > SHORT_REPLAY_ROWS && isStampBehind() && isWorthWriting();
     }
 
     void written() {
-        entriesSinceSnapshot = 0;
+        replayCost = 0;
     }
 
     boolean isChanged() {

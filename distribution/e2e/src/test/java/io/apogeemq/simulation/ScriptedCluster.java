@@ -150,6 +150,11 @@ final class ScriptedCluster {
         }
     }
 
+    void limitLink(BrokerHost from, BrokerHost to, int bytesPerSecond) {
+        network.degrade(
+                from.ip(), to.ip(), new Network.Quality(0, 0, Timeline.SECOND / bytesPerSecond));
+    }
+
     // ---- the controllers
 
     BrokerGroup group() {
