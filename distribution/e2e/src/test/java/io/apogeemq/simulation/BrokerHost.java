@@ -253,6 +253,11 @@ final class BrokerHost {
         return isDown;
     }
 
+    /** Null unless it {@link #isRunning}. */
+    BrokerServer server() {
+        return broker;
+    }
+
     boolean isRunning() {
         return broker != null;
     }
