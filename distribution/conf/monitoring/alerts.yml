@@ -85,6 +85,15 @@ groups:
           summary: The server at {{ $labels.instance }} could not start with its files as they are now
           description: mqadmin doctor names the file.
 
+      - alert: ApogeeCertificateExpires
+        # cert-manager renews a certificate of 90 days at this very moment, so it gets an hour.
+        expr: (apogee_certificate_expiry_timestamp_seconds - time()) / 86400 < 30
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: A certificate in {{ $labels.file }} at {{ $labels.instance }} has {{ $value | printf "%.0f" }} days left
+          description: New connections fail after that. For nodes, run mqadmin renewCertificates. For other servers, replace the file.
+
       - alert: ApogeeRequestsQueueUp
         expr: rocketmq_processor_watermark > 100
         for: 5m

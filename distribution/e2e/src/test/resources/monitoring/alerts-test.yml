@@ -113,6 +113,18 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: '{instance="bad"}', value: 1}]
 
+  - name: ApogeeCertificateExpires
+    interval: 1m
+    input_series: # The clock begins at 0, and 30 days are 2592000 seconds.
+      - {series: 'apogee_certificate_expiry_timestamp_seconds{instance="bad", file="node.pem"}', values: 2592000x90}
+      - {series: 'apogee_certificate_expiry_timestamp_seconds{instance="bad", file="ca.pem"}', values: 2678400x90}
+      - {series: 'apogee_certificate_expiry_timestamp_seconds{instance="expired"}', values: 1x90}
+      - {series: 'apogee_certificate_expiry_timestamp_seconds{instance="renewed"}', values: 2592000x70 7776000x19}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeCertificateExpires", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}, {labels: '{instance="expired"}', value: 1}]
+
   - name: ApogeeRequestsQueueUp
     interval: 1m
     input_series:

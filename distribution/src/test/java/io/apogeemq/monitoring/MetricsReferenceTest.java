@@ -21,6 +21,7 @@ import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.protocol.inspect.PlanProgress;
 import io.apogeemq.remoting.server.RequestTimes.Result;
 import io.apogeemq.remoting.server.RequestTimes.Row;
+import io.apogeemq.remoting.tls.TestAuthority;
 import io.apogeemq.remoting.tls.TlsSettings;
 import io.apogeemq.remoting.vitals.ProcessWatch;
 import io.apogeemq.server.GrpcMetrics;
@@ -63,7 +64,7 @@ class MetricsReferenceTest {
                 new ReferencePage("metrics.md")
                         .put("broker", BrokerMetricRows.all())
                         .put("gateway", rows(out -> GrpcMetrics.collect(0, 0, Map.of("", 1L), out)))
-                        .put("process", rows(process()))
+                        .put("process", rows(process(folder)))
                         .put("nameServer", rows(MetricsReferenceTest::nameServer))
                         .put("controller", rows(out -> controller(folder, out)))
                         .put("node", rows(node()));
@@ -93,13 +94,15 @@ class MetricsReferenceTest {
                 .findFirst();
     }
 
-    private static MetricSource process() throws IOException {
+    private static MetricSource process(Path folder) throws IOException {
         MetricSnapshot build = Exposition.buildInfo();
         var budget = new MemoryBudget(1 << 20, 1 << 20);
         var user = budget.ofUser("user");
         user.add(Holding.TOPICS, 1 << 20);
         assertFalse(user.hasRoom(Holding.TOPICS, 1));
-        var watch = new ProcessWatch(Clock.SYSTEM, budget, TlsSettings.DEFAULT);
+        var authority = new TestAuthority(folder, "ca");
+        var tls = TlsSettings.of(authority.settings(authority.issue("own", "127.0.0.1")));
+        var watch = new ProcessWatch(Clock.SYSTEM, budget, tls);
         return out -> {
             out.accept(build);
             out.accept(Exposition.readiness(true));

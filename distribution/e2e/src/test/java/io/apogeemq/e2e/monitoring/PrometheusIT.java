@@ -159,6 +159,8 @@ class PrometheusIT {
         assertTrue(names.remove("apogee_standby_lag_seconds")); // StandbySiteTest sees it
         assertTrue(names.remove("apogee_plan_waiting")); // PlanMetricsTest sees it
         assertTrue(names.remove("apogee_controller_node_sick")); // SickNodeIT sees it
+        // VitalsMetricsTest sees it.
+        assertTrue(names.remove("apogee_certificate_expiry_timestamp_seconds"));
         names.removeIf(it -> it.startsWith("apogee_consumer_in_trouble")); // FaultsIT raises it
         return names;
     }
