@@ -56,6 +56,7 @@ public record Registry(List<Asked<List<BrokerNode>>> answers) {
                                         Kind.NAMESERVER_UNREACHABLE,
                                         severity,
                                         About.server(asked.server()))
+                                .variant(asked.problem().contains("' expired at ") ? "expired" : "")
                                 .text("problem", asked.problem()));
             }
         }

@@ -28,6 +28,7 @@ import io.apogeemq.common.message.Message;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
+import io.apogeemq.remoting.tls.ClientTls;
 import io.apogeemq.remoting.tls.KeyFiles;
 import io.apogeemq.remoting.tls.TestAuthority;
 import io.apogeemq.remoting.tls.TlsSettings;
@@ -205,6 +206,29 @@ class AccessDoctorTest {
 
             authority.issue("broker", Instant.now().plus(Duration.ofDays(90)), "127.0.0.1");
             examined(cluster.admin());
+        }
+    }
+
+    /** All certificates of a cluster end together, and then no server can be asked for its date. */
+    @Test
+    void anExpiredNameServerLeadsToTheRenewal() {
+        var authority = new TestAuthority(home, "ca");
+        KeyFiles files = authority.issue("names", Instant.now().minusSeconds(300), "127.0.0.1");
+        var config = NamesrvConfig.of(home, Map.of("bindAddress", "127.0.0.1", "listenPort", "0"));
+        ClientTls tls = ClientTls.trusting(authority.certificate());
+        try (var io = loops(authority.settings(files));
+                var nameServer = new NamesrvServer(config, io)) {
+            nameServer.start();
+            try (var admin =
+                    AdminClient.connect("127.0.0.1:" + nameServer.port(), it -> it.tls(tls))) {
+                Patient.await(
+                        new Doctor(admin)::examine,
+                        it ->
+                                it.findings()
+                                        .get(0)
+                                        .remedy(Locale.ENGLISH)
+                                        .contains("renewCertificates"));
+            }
         }
     }
 
