@@ -39,6 +39,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 final class DefaultClientsScenario {
     private static final int REQUEST_TIMEOUT_MILLIS = 3000;
     private static final boolean IS_BY_SET = Boolean.getBoolean("traffic.bySet");
+    private static final boolean IS_TIMED = Boolean.getBoolean("traffic.timed");
     private static final MessageQueueSelector BY_KEY =
             (queues, message, key) -> queues.get((Integer) key % queues.size());
 
@@ -72,6 +73,8 @@ final class DefaultClientsScenario {
         awaitRoute(producer);
         if (IS_BY_SET) {
             startBySet();
+        } else if (IS_TIMED) {
+            startTimed();
         } else {
             startEveryWay();
         }
@@ -87,6 +90,30 @@ final class DefaultClientsScenario {
         for (String set : sets) {
             diary.repeat(set, (body, key) -> checked(producer.send(message(set, body))));
         }
+    }
+
+    private void startTimed() throws Exception {
+        open(1);
+        listen(consumer("push", 1, "spread", "single", "delayed", "halves"), "push", 1);
+        startSendingBack();
+        diary.repeat("sync", (body, key) -> checked(producer.send(message("spread", body))));
+        diary.repeat("oneSet", (body, key) -> checked(producer.send(message("single", body))));
+        diary.repeat(
+                "checked",
+                (body, key) ->
+                        checked(producer.sendMessageInTransaction(message("halves", body), null)));
+        diary.repeat("timer", (body, key) -> sendTimer(body, key, 2000));
+        if (Boolean.getBoolean("traffic.longTimers")) {
+            diary.repeat("longTimer", (body, key) -> sendTimer(body, key, 150_000));
+        }
+    }
+
+    /** With a selector, the client does not try again. */
+    private CompletionStage<?> sendTimer(byte[] body, int key, long delayMillis) throws Exception {
+        Message message = message("delayed", body);
+        message.getProperties() // the client of 4.9 lacks the setter
+                .put("TIMER_DELIVER_MS", Long.toString(System.currentTimeMillis() + delayMillis));
+        return checked(producer.send(message, BY_KEY, key));
     }
 
     private void startEveryWay() throws Exception {
@@ -260,10 +287,19 @@ final class DefaultClientsScenario {
                         prefix + group, bench.user().hook(), new AllocateMessageQueueAveragely());
         configure(consumer, "member" + member);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        if (IS_TIMED) {
+            pullAgainSoon(consumer);
+        }
         for (String topic : topics) {
             consumer.subscribe(prefix + topic, "*");
         }
         return consumer;
+    }
+
+    /** The usual 3 s after a failed pull would hide when the broker goes on. */
+    @SuppressWarnings("deprecation")
+    private static void pullAgainSoon(DefaultMQPushConsumer consumer) {
+        consumer.getDefaultMQPushConsumerImpl().setPullTimeDelayMillsWhenException(250);
     }
 
     private void got(List<MessageExt> messages, String group, int member) {
@@ -289,7 +325,7 @@ final class DefaultClientsScenario {
     private static final class Committing implements TransactionListener {
         @Override
         public LocalTransactionState executeLocalTransaction(Message message, Object argument) {
-            return LocalTransactionState.COMMIT_MESSAGE;
+            return IS_TIMED ? LocalTransactionState.UNKNOW : LocalTransactionState.COMMIT_MESSAGE;
         }
 
         @Override

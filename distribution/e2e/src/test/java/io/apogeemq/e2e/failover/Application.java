@@ -25,13 +25,16 @@ public enum Application {
     APACHE51(Way.ORDERLY_POP, Way.SIMPLE),
     APACHE5(Way.ORDERLY_POP, Way.SIMPLE),
     SDK(Way.ONE_WAY, Way.REQUEST, Way.REPLIER, Way.PULL, Way.POP, Way.ORDERLY_POP, Way.SEND_BACK),
-    OURS(Way.SIMPLE);
+    OURS(Way.SIMPLE),
+    /** Apache's 5.5 with only plain sends, timers, retries and transactions that wait for their check. */
+    TIMED;
 
     /** How often clients fetch routes and send heartbeats, unless they are told otherwise. */
     static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(30);
 
     private static final String SCENARIO = "default-clients";
     private static final String BY_SET = "-Dtraffic.bySet=true";
+    private static final String LONG_TIMERS = "-Dtraffic.longTimers=true";
 
     private final List<Way> lacks;
 
@@ -53,12 +56,21 @@ public enum Application {
 
         /** Where applications use only the light ways of {@link Way#BY_SET}. */
         public Site bySet() {
+            return with(BY_SET);
+        }
+
+        /** Where {@link Application#TIMED} also sets timers that outlast several restarts. */
+        Site withLongTimers() {
+            return with(LONG_TIMERS);
+        }
+
+        private Site with(String option) {
             return new Site(
                     host,
                     nameServers,
                     endpoints,
                     user,
-                    Stream.concat(javaOptions.stream(), Stream.of(BY_SET)).toList());
+                    Stream.concat(javaOptions.stream(), Stream.of(option)).toList());
         }
 
         /** With the addresses of the first nodes only. */
@@ -91,8 +103,18 @@ public enum Application {
         if (site.javaOptions.contains(BY_SET)) {
             return Way.BY_SET;
         }
+        if (this == TIMED) {
+            Set<Way> ways =
+                    EnumSet.of(
+                            Way.SYNC, Way.ONE_SET, Way.TIMER, Way.CHECKED, Way.PUSH, Way.SEND_BACK);
+            if (site.javaOptions.contains(LONG_TIMERS)) {
+                ways.add(Way.LONG_TIMER);
+            }
+            return ways;
+        }
         Set<Way> ways = EnumSet.complementOf(EnumSet.copyOf(lacks));
         ways.removeAll(Way.BY_SET);
+        ways.removeAll(Set.of(Way.TIMER, Way.LONG_TIMER, Way.CHECKED));
         return ways;
     }
 
@@ -105,6 +127,9 @@ public enum Application {
             case APACHE4 -> startApaches(Peer.ROCKETMQ_4, site, diary, interval);
             case APACHE51 -> startApaches(Peer.ROCKETMQ_5_1, site, diary, interval);
             case APACHE5 -> startApaches(Peer.ROCKETMQ_5, site, diary, interval);
+            case TIMED ->
+                    startApaches(
+                            Peer.ROCKETMQ_5, site.with("-Dtraffic.timed=true"), diary, interval);
             case SDK -> startSdk(site, diary);
             case OURS -> startOurs(site, diary, interval);
         };

@@ -13,7 +13,6 @@ import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.e2e.failover.Application.Site;
-import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
@@ -375,7 +374,7 @@ class NodesUnderTrafficIT {
         // Polling with mqadmin would start one JVM after the other, and starve the hand-over.
         Deadline.await(() -> nodes.termsAsMaster(node) > terms, () -> nodes.mqadmin("clusterList"));
         traffic.playFor(Duration.ofSeconds(2)); // the clients turn to the new master meanwhile
-        Deadline.await(this::doesEachLeadOneSet, () -> nodes.mqadmin("clusterList"));
+        Deadline.await(nodes::doesEachLeadOneSet, () -> nodes.mqadmin("clusterList"));
     }
 
     private void awaitGreenDoctorAtNight() {
@@ -386,13 +385,5 @@ class NodesUnderTrafficIT {
 
     private void awaitWhole() {
         nodes.mqadmin("checkNodes --wait 240");
-    }
-
-    private boolean doesEachLeadOneSet() {
-        String brokers = nodes.mqadmin("clusterList").replaceAll("\\s+", " ");
-        List<ClusterPlan.ReplicaSet> sets = new ClusterPlan(nodes.names()).sets();
-        return sets.stream()
-                .map(set -> set.brokerName() + " 0 " + set.address(set.preferredNode()))
-                .allMatch(brokers::contains);
     }
 }

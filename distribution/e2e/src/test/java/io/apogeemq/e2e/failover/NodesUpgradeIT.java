@@ -1,5 +1,10 @@
 package io.apogeemq.e2e.failover;
 
+import static io.apogeemq.e2e.failover.Application.APACHE4;
+import static io.apogeemq.e2e.failover.Application.APACHE5;
+import static io.apogeemq.e2e.failover.Application.OURS;
+import static io.apogeemq.e2e.failover.Application.SDK;
+import static io.apogeemq.e2e.failover.Application.TIMED;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apogeemq.common.GateOnly;
@@ -8,13 +13,17 @@ import io.apogeemq.e2e.Install;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Three nodes of an earlier release are upgraded one at a time and go back, under four applications. */
+/**
+ * Three nodes of an earlier release are upgraded one at a time and go back, under five applications.
+ * Timers fire once and never early, also those that one release has stored and the other delivers.
+ */
 @EnabledIfSystemProperty(
         named = "upgrade.from",
         matches = ".+",
@@ -28,15 +37,20 @@ class NodesUpgradeIT {
     void nothingAcknowledgedIsLostOnTheWayUpOrBack() throws IOException {
         Install old = Install.in(folder.resolve("old"), Path.of(Install.property("upgrade.from")));
         assumeTrue(Files.exists(old.script("mqnode")), "that release has no nodes");
+        List<Application> applications = Application.chosenOr(APACHE4, APACHE5, SDK, OURS, TIMED);
         try (Network network = new Network(folder.resolve("network"));
-                Traffic traffic = new Traffic(folder, List.of(Application.usual()))) {
+                Traffic traffic = new Traffic(folder, applications)) {
             Host desk = network.newHost();
             try (ThreeNodes nodes =
                     new ThreeNodes(folder, desk, ThreeNodes.onLoopback(desk), old)) {
                 nodes.names().forEach(node -> nodes.start(node, old));
                 nodes.mqadmin("checkNodes --wait 180");
                 nodes.mqadmin("apply -f topics.yaml");
-                traffic.start(Application.Site.of(nodes, desk), Application.DEFAULT_INTERVAL);
+                traffic.start(
+                        Application.Site.of(nodes, desk).withLongTimers(),
+                        Application.DEFAULT_INTERVAL);
+                traffic.step("old");
+                traffic.playFor(Duration.ofSeconds(10));
                 roll(nodes, Install.shared(), traffic, "up");
                 nodes.useToolsOf(Install.shared());
                 roll(nodes, old, traffic, "back");

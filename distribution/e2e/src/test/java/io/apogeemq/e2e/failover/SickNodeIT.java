@@ -77,7 +77,13 @@ class SickNodeIT {
             Pattern.compile("(?m)^apogee_controller_node_sick\\{.*\\bsick_node=\"([^\"]+)\".*} 1");
 
     private final Path folder = Install.folderFor(SickNodeIT.class);
-    private final List<Application> applications = Application.chosenOr(Application.values());
+    private final List<Application> applications =
+            Application.chosenOr(
+                    Application.APACHE4,
+                    Application.APACHE51,
+                    Application.APACHE5,
+                    Application.SDK,
+                    Application.OURS);
     private final Map<String, Host> hosts = new HashMap<>();
     private final Map<String, LoopDisk> disks = new HashMap<>();
     private Network network;

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * lost      acknowledged, and no group got it    another group got it, and this one did not
  * repeats   stored again                         delivered more often than it was stored
  * order     a key has changed its queue          a message came after a later one of its key
+ * early     a timer came before its time
  * pause     between two acknowledgements         from the acknowledgement to the first delivery
  * </pre>
  */
@@ -42,11 +43,12 @@ final class Tally {
         int lost;
         int repeats;
         int disorder;
+        int early;
         long pauseMillis;
         String firstFailure = "";
 
         boolean isClean() {
-            return failed + lost + repeats + disorder == 0;
+            return failed + lost + repeats + disorder + early == 0;
         }
 
         private void pause(long millis) {
@@ -59,7 +61,8 @@ final class Tally {
                     + (failed > 0 ? " F" + failed : "")
                     + (lost > 0 ? " L" + lost : "")
                     + (repeats > 0 ? " R" + repeats : "")
-                    + (disorder > 0 ? " O" + disorder : "");
+                    + (disorder > 0 ? " O" + disorder : "")
+                    + (early > 0 ? " E" + early : "");
         }
     }
 
@@ -159,6 +162,19 @@ final class Tally {
                 .mapToLong(it -> it.deliveries.get(0).millis);
     }
 
+    /** The same for one group. */
+    LongStream arrivals(Way way, Way group) {
+        return messages.get(way).values().stream()
+                .flatMap(it -> it.to(group).stream().limit(1))
+                .mapToLong(Delivery::millis);
+    }
+
+    LongStream acknowledgements(Way way) {
+        return messages.get(way).values().stream()
+                .filter(Sent::isAcknowledged)
+                .mapToLong(it -> it.ended);
+    }
+
     boolean hasSentAfter(long millis) {
         return begunBetween(millis, Long.MAX_VALUE).findAny().isPresent();
     }
@@ -176,7 +192,9 @@ final class Tally {
             if (!message.isAcknowledged()) {
                 faulty.add(message.way);
             }
-            readers(message).filter(it -> message.to(it).size() != 1).forEach(faulty::add);
+            if (message.way != Way.LONG_TIMER) {
+                readers(message).filter(it -> message.to(it).size() != 1).forEach(faulty::add);
+            }
             for (Delivery it : message.deliveries) {
                 members.computeIfAbsent(it.group, group -> new HashSet<>()).add(it.member);
             }
@@ -243,6 +261,10 @@ final class Tally {
         if (message.deliveries.isEmpty()) {
             sender.lost += message.isAcknowledged() ? 1 : 0;
             return;
+        }
+        if (message.way.isTimer()
+                && message.deliveries.get(0).millis < message.begun + message.way.delayMillis()) {
+            sender.early++;
         }
         int copies = Math.max(1, message.places().size());
         sender.repeats += copies - 1;

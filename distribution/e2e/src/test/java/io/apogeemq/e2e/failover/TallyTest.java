@@ -50,6 +50,23 @@ class TallyTest {
     }
 
     @Test
+    void aTimerThatFiresEarlyOrTwiceIsCounted() {
+        Tally tally =
+                tally(
+                        EnumSet.of(Way.TIMER, Way.PUSH),
+                        """
+                        1100 sent timer 1 1 1000
+                        1200 sent timer 2 2 1100
+                        2999 got timer 1 1 push 1 a/0@0
+                        3100 got timer 2 2 push 1 a/0@1
+                        3200 got timer 2 2 push 1 a/0@2
+                        """);
+
+        assertEquals(
+                "{timer={stop=4.8 R1 E1, start=0.0}, push={stop=0.0, start=0.0}}", table(tally));
+    }
+
+    @Test
     void aKeyThatMovesOrIsOvertakenIsOutOfOrder() {
         Tally tally =
                 tally(

@@ -10,6 +10,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
+import io.apogeemq.node.ClusterPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -191,6 +192,14 @@ public final class ThreeNodes implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    boolean doesEachLeadOneSet() {
+        String brokers = mqadmin("clusterList").replaceAll("\\s+", " ");
+        List<ClusterPlan.ReplicaSet> sets = new ClusterPlan(names()).sets();
+        return sets.stream()
+                .map(set -> set.brokerName() + " 0 " + set.address(set.preferredNode()))
+                .allMatch(brokers::contains);
     }
 
     public void stop(String node) {

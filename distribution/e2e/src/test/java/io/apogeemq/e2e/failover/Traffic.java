@@ -153,7 +153,7 @@ public final class Traffic implements AutoCloseable {
 
     /**
      * Stops the sends, lets these groups catch up, and prints the table. Fails if they have missed a
-     * message, or if an acknowledged one has reached nobody.
+     * message, if an acknowledged one has reached nobody, or if a timer has fired early or twice.
      */
     public List<Row> finish(Predicate<Way> groups) {
         long end = System.currentTimeMillis();
@@ -171,6 +171,11 @@ public final class Traffic implements AutoCloseable {
         }
         print(rows);
         assertNone("lost", rows, row -> row.way != Way.ONE_WAY, cell -> cell.lost > 0);
+        assertNone(
+                "fired early or twice",
+                rows,
+                row -> row.way.isTimer(),
+                cell -> cell.early + cell.repeats > 0);
         return rows;
     }
 
@@ -184,7 +189,7 @@ public final class Traffic implements AutoCloseable {
     }
 
     private void print(List<Row> rows) {
-        System.out.println("Longest pause in seconds; Failed, Lost, Repeats, out of Order");
+        System.out.println("Longest pause in seconds; Failed, Lost, Repeats, out of Order, Early");
         printLine("", steps.values().stream());
         rows.forEach(row -> printLine(row.name(), row.cells.values().stream()));
         for (Row row : rows) {

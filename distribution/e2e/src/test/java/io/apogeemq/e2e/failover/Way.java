@@ -13,6 +13,9 @@ public enum Way {
     ONE_SET("oneSet", 0, "single"),
     DELAYED("delayed", 0, "delayed"),
     TRANSACTIONAL("transactional", 0, "halves"),
+    TIMER("timer", 0, "delayed"),
+    LONG_TIMER("longTimer", 0, "delayed"),
+    CHECKED("checked", 0, "halves"),
     REQUEST("request", 0, "requests"),
     PUSH("push", 2, "spread", "single", "delayed", "halves"),
     PULL("pull", 2, "spread"),
@@ -83,12 +86,22 @@ public enum Way {
 
     /** Its messages wait at the broker, so a late one is the pause of this way and not of a group. */
     boolean isHeldBack() {
-        return this == DELAYED || this == TRANSACTIONAL;
+        return topics.equals(DELAYED.topics) || topics.equals(TRANSACTIONAL.topics);
+    }
+
+    /** The client never repeats its sends, so a second copy means that a timer has fired twice. */
+    boolean isTimer() {
+        return this == TIMER || this == LONG_TIMER;
     }
 
     /** What the application has asked for, and so is no pause. */
     long delayMillis() {
-        return this == DELAYED || this == SEND_BACK ? 1000 : 0;
+        return switch (this) {
+            case DELAYED, SEND_BACK -> 1000;
+            case TIMER -> 2000;
+            case LONG_TIMER -> 150_000;
+            default -> 0;
+        };
     }
 
     @Override
