@@ -400,6 +400,10 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         return follower.follower().flatMap(Follower::connectedMaster).isPresent();
     }
 
+    boolean isBuildingTimerWheel() {
+        return delays.isBuildingWheel();
+    }
+
     boolean sendsAwaitDisk() {
         return flow.sendsAwaitDisk();
     }

@@ -160,6 +160,11 @@ final class ElectedMember implements RoleKeeper.Broker {
     }
 
     @Override
+    public boolean isBuildingTimerWheel() {
+        return broker.term().filter(BrokerTerm::isBuildingTimerWheel).isPresent();
+    }
+
+    @Override
     public boolean lacksMaster() {
         return broker.phase() != Phase.CHANGING
                 && broker.term().filter(BrokerTerm::isConnectedToMaster).isEmpty();

@@ -454,7 +454,8 @@ public final class MessageStore
 
     /** The progress of the timers while they are not open. */
     public ClosedTimers closedTimers() {
-        return new ClosedTimers(parts.files, parts.layout, parts.clock);
+        return new ClosedTimers(
+                parts.files, parts.layout, parts.clock, parts.queueReads::queueOffsetAt);
     }
 
     @Override

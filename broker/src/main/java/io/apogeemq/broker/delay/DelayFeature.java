@@ -42,7 +42,10 @@ public final class DelayFeature {
                                         core.topics().configs(),
                                         core.state().journal()::isResigning));
         copiedProgress =
-                host.isMaster() ? Optional.empty() : Optional.of(new TimerProgress(host.store()));
+                host.isMaster()
+                        ? Optional.empty()
+                        : Optional.of(new TimerProgress(host.store(), config));
+        copiedProgress.ifPresent(it -> host.onStop("timer wheel", it::close));
 
         var recall = timers().map(it -> new RecallProcessor(core, it, send.regionId()));
         states = new DelayStates(host.store(), store.delayLevels(), deliveries);
@@ -83,6 +86,11 @@ public final class DelayFeature {
         return copiedProgress.orElseThrow();
     }
 
+    /** Whether this slave would have to read many timers before it could deliver one. */
+    public boolean isBuildingWheel() {
+        return copiedProgress.filter(TimerProgress::isBuilding).isPresent();
+    }
+
     /** Empty on a slave. */
     public Optional<Timers> timers() {
         return deliveries.map(Deliveries::timers);
@@ -98,9 +106,9 @@ public final class DelayFeature {
         return states.dueMillis(message);
     }
 
-    /** How far this broker has delivered timers. */
+    /** How far this broker or its master has delivered timers. */
     public ReplicaTables.Timers deliveredTimers() {
-        return timers().map(Timers::delivered).orElse(ReplicaTables.Timers.NONE);
+        return timers().map(Timers::delivered).orElseGet(() -> copiedProgress().copied());
     }
 
     /** A message has become visible. Hot: for every message, also on io threads. */

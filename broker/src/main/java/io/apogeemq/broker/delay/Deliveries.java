@@ -64,7 +64,10 @@ public final class Deliveries {
                 new DeliveryProgress(
                         store.smallFiles(), host.configDir(), store, host.admin(), clock);
         TimerStore timerStore = openTimers(config, store);
-        long copiedBelow = Math.min(progress.copiedBelow(), Timers.copiedBelow(timerStore, store));
+        long copiedBelow =
+                Math.min(
+                        progress.copiedBelow(storeConfig.delayLevels().size()),
+                        Timers.copiedBelow(timerStore, store));
         CopiedSources copied = new CopiedSources(store, copiedBelow);
         levels =
                 new DelayLevels(

@@ -3,6 +3,7 @@ package io.apogeemq.broker.delay;
 import io.apogeemq.broker.state.JsonTable;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.io.DurableFiles;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.store.MessageStore;
@@ -38,6 +39,9 @@ public final class DeliveryProgress implements TimedWork, AutoCloseable {
 
     /** Limits how much of the log a start reads when nothing is delivered for a long time. */
     private static final long MOST_LOG_BYTES = 64 << 20;
+
+    /** The same while a message waits: only then do the levels search that part for copies. */
+    private static final long MOST_SEARCHED_BYTES = 64 << 10;
 
     private static final Duration FIRST_SAVE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration LAST_FLUSH_TIMEOUT = Duration.ofSeconds(3);
@@ -90,11 +94,34 @@ public final class DeliveryProgress implements TimedWork, AutoCloseable {
     /**
      * The offsets count all copies of delayed messages below this physical offset. After RocketMQ
      * has written the file that is the whole log: its copies don't name their sources.
+     *
+     * @param levels number of the configured ones
      */
-    public long copiedBelow() {
-        return loaded.copiedBelow() == DelayOffsetTable.UNKNOWN
-                ? store.offsets().max()
-                : loaded.copiedBelow();
+    public long copiedBelow(int levels) {
+        if (loaded.copiedBelow() == DelayOffsetTable.UNKNOWN) {
+            return store.offsets().max();
+        }
+        long firstOpen = store.offsets().dispatched(); // a copy lies behind its source
+        for (int level = 1; level <= levels || offsets().containsKey(level); level++) {
+            long next = firstWaiting(level, offsets());
+            firstOpen =
+                    Math.min(firstOpen, store.physicalOffset(TopicName.SCHEDULE, level - 1, next));
+        }
+        return Math.max(loaded.copiedBelow(), firstOpen);
+    }
+
+    private long firstWaiting(int level, Map<Integer, Long> deliveredBelow) {
+        return Math.max(
+                deliveredBelow.getOrDefault(level, 0L),
+                store.minOffset(TopicName.SCHEDULE, level - 1));
+    }
+
+    private boolean anyWaits(Map<Integer, Long> deliveredBelow) {
+        return deliveredBelow.keySet().stream()
+                .anyMatch(
+                        it ->
+                                firstWaiting(it, deliveredBelow)
+                                        < store.maxOffset(TopicName.SCHEDULE, it - 1));
     }
 
     /**
@@ -133,9 +160,11 @@ public final class DeliveryProgress implements TimedWork, AutoCloseable {
     public long run() {
         Optional<SortedMap<Integer, Long>> now = offsets.get();
         if (now.isPresent() && saving.isDone()) {
+            long uncounted = store.offsets().max() - saved.copiedBelow();
             boolean isChanged =
                     !now.get().equals(saved.offsetTable())
-                            || store.offsets().max() - saved.copiedBelow() > MOST_LOG_BYTES;
+                            || uncounted > MOST_LOG_BYTES
+                            || (uncounted > MOST_SEARCHED_BYTES && anyWaits(now.get()));
             if (isChanged) {
                 saving = save(now.get());
             }

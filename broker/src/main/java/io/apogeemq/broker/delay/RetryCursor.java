@@ -68,6 +68,19 @@ final class RetryCursor {
         return offset >= end;
     }
 
+    /** Reads one later message, and leaves out those before it. Returns false if it can't be read. */
+    boolean readAt(long physicalOffset) {
+        return SourceRecord.read(
+                        store,
+                        physicalOffset,
+                        record -> {
+                            report(record);
+                            offset = record.queueOffset() + 1;
+                            return true;
+                        })
+                .isPresent();
+    }
+
     private void report(SourceRecord record) {
         String target = record.property(PropertyKeys.REAL_TOPIC);
         if (TopicName.isRetry(target) && !store.wasDeletedAfter(target, record.physicalOffset())) {

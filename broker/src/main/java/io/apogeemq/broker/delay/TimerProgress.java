@@ -12,28 +12,32 @@ import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.read.TimeBoundary;
 import io.apogeemq.store.timer.ClosedTimers;
 import io.apogeemq.store.timer.Delivered;
+import io.apogeemq.store.timer.TimerConfig;
 import java.io.IOException;
 import java.util.Optional;
 
 /**
  * What a slave knows about delivered timers. RocketMQ's copies don't name their sources, so without its
- * progress a promoted slave would deliver every timer in the log again.
+ * progress a promoted slave would deliver every timer in the log again. Under a master of ours it also keeps a {@link ReplicaWheel}.
  *
  * <p>Threads: {@code ha-tables} copies, any thread shows.
  */
-public final class TimerProgress {
+public final class TimerProgress implements AutoCloseable {
     /** How much later than its store time RocketMQ may have taken a timer in. */
     private static final long TAKE_IN_MILLIS = 10_000;
 
     private final MessageStore store;
     private final ClosedTimers file;
+    private final ReplicaWheel wheel;
     private volatile Optional<byte[]> saved; // written by: ha-tables
-    private ReplicaTables.Timers copied = ReplicaTables.Timers.NONE; // confined to ha-tables
+    private volatile ReplicaTables.Timers copied = ReplicaTables.Timers.NONE; // the same
 
-    public TimerProgress(MessageStore store) {
+    public TimerProgress(MessageStore store, TimerConfig config) {
         this.store = store;
         this.file = store.closedTimers();
+        this.wheel = new ReplicaWheel(store, config);
         try {
+            file.dropBehind(store.offsets().max());
             this.saved = file.peerProgress();
         } catch (IOException e) {
             this.saved = Optional.empty(); // reported and repaired when a master opens the timers
@@ -48,6 +52,7 @@ public final class TimerProgress {
     public void copy(byte[] progress, long logEnd) throws IOException {
         TimerCheckpoint master = TimerCheckpoint.read(progress);
         if (master.queueOffset() > 0) {
+            wheel.close(); // RocketMQ rolls timers later, so its seconds are not ours
             long recordsBelow = Math.min(logEnd, Timers.offsetOf(master.queueOffset(), store));
             file.markDelivered(
                     new Delivered(recordsBelow, certainBefore(master.second()), logEnd), logEnd);
@@ -55,14 +60,45 @@ public final class TimerProgress {
         saved = Optional.of(progress);
     }
 
-    /** Saves the progress of a master of ours; without it the next one would read the whole log. */
+    /** Saves the progress of a master of ours. Nothing is opened before that has had a timer. */
     public void copy(ReplicaTables.Timers master, long logEnd) throws IOException {
-        if (master.recordsBelow() > 0 && !master.equals(copied)) {
-            file.markDelivered(
-                    new Delivered(master.recordsBelow(), master.second(), master.copiesFrom()),
-                    logEnd);
+        if (master.recordsBelow() > 0) {
+            wheel.follow(delivered(master), logEnd);
             copied = master;
         }
+    }
+
+    /** The last such progress, which a standby passes on to its slaves. Any thread. */
+    ReplicaTables.Timers copied() {
+        return copied;
+    }
+
+    /** Saves the progress that a backup has, in a store without timer files. */
+    public static void restore(MessageStore store, ReplicaTables.Timers saved, long logEnd)
+            throws IOException {
+        if (saved.recordsBelow() > 0) {
+            store.closedTimers().markDelivered(delivered(saved), logEnd);
+        }
+    }
+
+    private static Delivered delivered(ReplicaTables.Timers progress) {
+        return new Delivered(progress.recordsBelow(), progress.second(), progress.copiesFrom());
+    }
+
+    /** Takes a few of the timers in that the progress covers; returns whether there are more. */
+    public boolean takeIn() throws IOException {
+        return wheel.step();
+    }
+
+    /** Whether a promotion would first have to read many timers. Any thread. */
+    boolean isBuilding() {
+        return wheel.isBuilding();
+    }
+
+    /** Call after {@code ha-tables} has ended. */
+    @Override
+    public void close() {
+        wheel.close();
     }
 
     /**

@@ -239,7 +239,7 @@ public final class Timers implements TimedWork, AutoCloseable {
         }
         long due = dueMillis(record);
         String topic = record.property(PropertyKeys.REAL_TOPIC);
-        if (due <= 0 || topic.isEmpty()) {
+        if (isMalformed(due, topic)) {
             malformed.incrementAndGet();
             log.warn(
                     "no delivery time or topic in a message of the timer topic, skipped"
@@ -263,6 +263,14 @@ public final class Timers implements TimedWork, AutoCloseable {
                 answer(waiting, record, due);
             }
         }
+    }
+
+    static boolean isMalformed(SourceRecord record) {
+        return isMalformed(dueMillis(record), record.property(PropertyKeys.REAL_TOPIC));
+    }
+
+    private static boolean isMalformed(long dueMillis, String topic) {
+        return dueMillis <= 0 || topic.isEmpty();
     }
 
     private void answer(CompletableFuture<Boolean> inTime, SourceRecord recall, long due) {
@@ -367,20 +375,33 @@ public final class Timers implements TimedWork, AutoCloseable {
 
     private void flush(TimerStore now) {
         try {
-            now.flush(store.flushed().value());
+            now.flush(stableBelow());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
+    /** Timer files that count only records below this physical offset outlast a truncation. */
+    private long stableBelow() {
+        store.confirm(); // the flush may have completed first
+        return store.hasUnconfirmedTail()
+                ? 0
+                : Math.min(store.flushed().value(), store.confirmed().value());
+    }
+
     /**
-     * Physical offset below which all copies of timers are known to the timer files. If nothing is
-     * known, it is that of the first timer: its copy lies behind it.
+     * Physical offset below which all copies of timers are known to the timer files. However old their
+     * progress is, a copy lies behind its timer.
      */
     public static long copiedBelow(TimerStore timers, MessageStore store) {
-        return timers.copiesFrom() > 0
-                ? timers.copiesFrom()
-                : Math.min(store.offsets().max(), offsetOf(0, store));
+        long firstOpen =
+                Math.min(store.offsets().dispatched(), offsetOf(timers.queueOffset(), store));
+        try {
+            return Math.max(
+                    timers.copiesFrom(), Math.min(firstOpen, timers.oldest().firstRecord()));
+        } catch (IOException e) {
+            return timers.copiesFrom(); // the first run meets the error again, and reports it
+        }
     }
 
     /** Physical offset of the first timer from a queue offset on; 2^63-1 if there is none. */
@@ -401,7 +422,11 @@ public final class Timers implements TimedWork, AutoCloseable {
             clock.await(
                     flushing.handle((done, failure) -> done).thenCompose(done -> store.flush()),
                     LAST_FLUSH_TIMEOUT);
-            timers.finish(store.flushed().value());
+            // RocketMQ needs the last deliveries, confirmed or not. A truncation falls back on the
+            // previous version of timercheck, so that one must be stable.
+            if (timers.flush(stableBelow())) {
+                timers.finish(store.flushed().value());
+            }
         } catch (CompletionException | IOException e) {
             log.warn("timers are not flushed, the next start reads some of them again", e);
         }
@@ -413,7 +438,10 @@ public final class Timers implements TimedWork, AutoCloseable {
     /** For slaves. Any thread. */
     public ReplicaTables.Timers delivered() {
         Delivered now = timers.delivered();
-        return new ReplicaTables.Timers(now.recordsBelow(), now.second(), now.copiesFrom());
+        // A slave may still have timers that had expired here before they could be taken in.
+        boolean hadTimers = now.second() > 0 && store.maxOffset(TopicName.TIMER_WHEEL, 0) > 0;
+        long recordsBelow = Math.max(now.recordsBelow(), hadTimers ? store.offsets().min() : 0);
+        return new ReplicaTables.Timers(recordsBelow, now.second(), now.copiesFrom());
     }
 
     /** Looks at the timers on their thread. */
@@ -423,6 +451,10 @@ public final class Timers implements TimedWork, AutoCloseable {
 
     /** Has the thread {@code timer} take a short look at the timers, and waits for it. */
     <T> T look(Look<T> look) {
+        return look(look, LOOK_TIMEOUT);
+    }
+
+    <T> T look(Look<T> look, Duration timeout) {
         CompletableFuture<T> result = new CompletableFuture<>();
         looks.add(
                 () -> {
@@ -434,7 +466,7 @@ public final class Timers implements TimedWork, AutoCloseable {
                 });
         wake.run();
         try {
-            return clock.await(result, LOOK_TIMEOUT);
+            return clock.await(result, timeout);
         } catch (CompletionException e) {
             throw new RequestRefused(
                     ResponseCode.SYSTEM_ERROR, "the timers can't be read: " + e.getCause());

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.delay;
 
+import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageStore;
@@ -28,6 +29,7 @@ public final class WaitingRetries {
     private final MessageStore store;
     private final DelayLevels levels;
     private final Timers timers;
+    private final TopicConfigs topics;
     private final Clock clock;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile long watchedUntilNanos;
@@ -38,12 +40,14 @@ public final class WaitingRetries {
     private Map<String, Long> deletedTopics = Map.of();
     private boolean isCounted;
 
-    public WaitingRetries(MessageStore store, Deliveries deliveries, Clock clock) {
+    public WaitingRetries(
+            MessageStore store, Deliveries deliveries, TopicConfigs topics, Clock clock) {
+        this.topics = topics;
         this.store = store;
         this.levels = deliveries.levels();
         this.timers = deliveries.timers();
         this.clock = clock;
-        this.inTimers = new TimerTally(store, timers);
+        this.inTimers = new TimerTally(store, timers, topics);
         this.watchedUntilNanos = clock.nanoTime();
     }
 
@@ -112,7 +116,7 @@ public final class WaitingRetries {
         deleted.keySet().removeIf(topic -> !TopicName.isRetry(topic));
         if (!deletedTopics.entrySet().containsAll(deleted.entrySet())) {
             inLevels.clear();
-            inTimers = new TimerTally(store, timers);
+            inTimers = new TimerTally(store, timers, topics);
         }
         deletedTopics = deleted;
     }

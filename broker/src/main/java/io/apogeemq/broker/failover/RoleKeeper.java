@@ -97,6 +97,9 @@ public final class RoleKeeper implements AutoCloseable {
         /** Whether it serves without a connection to a master, or serves nothing. */
         boolean lacksMaster();
 
+        /** Whether timers would be late if it led now. The lead does not return to it meanwhile. */
+        boolean isBuildingTimerWheel();
+
         /** Whether it can lead. */
         Condition condition();
 
@@ -410,7 +413,7 @@ public final class RoleKeeper implements AutoCloseable {
                 true,
                 Room.valueOf(broker.room().name()),
                 slaves.map(Slaves::eligible).orElse(Set.of()),
-                isPreferred,
+                isPreferred && !broker.isBuildingTimerWheel(),
                 hasResignedFrom(broker.epoch()),
                 testimony.isPresent() ? broker.standing() : Standing.ELSEWHERE,
                 broker.origin(),

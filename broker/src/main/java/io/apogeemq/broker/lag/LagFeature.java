@@ -40,7 +40,12 @@ public final class LagFeature {
         OffsetFeature offsets = core.offsets();
         Optional<WaitingRetries> retries =
                 host.onMaster(
-                        () -> new WaitingRetries(host.store(), delays.deliveries(), host.clock()));
+                        () ->
+                                new WaitingRetries(
+                                        host.store(),
+                                        delays.deliveries(),
+                                        core.topics().configs(),
+                                        host.clock()));
         retries.ifPresent(it -> countWhileWatched(host, it));
 
         calculator = new LagCalculator(core, retries);

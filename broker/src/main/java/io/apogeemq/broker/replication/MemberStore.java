@@ -376,7 +376,7 @@ public final class MemberStore implements AutoCloseable {
     public void truncate(long logEnd) throws IOException {
         markIncomplete();
         // These may count deliveries that are about to be removed; the master sends its progress.
-        closed.dropTimers();
+        closed.truncateTimers(logEnd);
         Path progress = config.configDir().resolve("delayOffset.json");
         files.delete(progress);
         files.delete(new AtomicFile(progress).backupPath());

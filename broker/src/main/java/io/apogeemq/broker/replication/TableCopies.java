@@ -93,6 +93,8 @@ public final class TableCopies implements AutoCloseable {
     private MasterLink copiedOver; // null: nothing was copied yet
     private boolean hasMasterJournal;
     private long dueNanos;
+    private long copiedNanos;
+    private boolean hasMoreTimers;
     private boolean isFailing;
     private long lastCut = -1;
 
@@ -144,9 +146,12 @@ public final class TableCopies implements AutoCloseable {
     private long turn() {
         MasterLink link = follower.link().filter(it -> !it.closed().isDone()).orElse(null);
         boolean isDue = clock.nanoTime() - dueNanos >= 0 || link != copiedOver && !isFailing;
-        if (link != null && isDue) {
+        // Slow copies would otherwise follow each other, and leave the timers no time.
+        boolean yields = hasMoreTimers && clock.nanoTime() - copiedNanos < INTERVAL.toNanos() / 2;
+        if (link != null && isDue && !yields) {
             dueNanos = clock.nanoTime() + INTERVAL.toNanos();
             copy(link);
+            copiedNanos = clock.nanoTime();
         }
         try {
             if (journal.isBehind()) {
@@ -155,8 +160,21 @@ public final class TableCopies implements AutoCloseable {
         } catch (UncheckedIOException e) { // the next turn continues there
             store.failingTasks().failed(TASK, e);
         }
+        hasMoreTimers = takeTimersIn();
+        if (hasMoreTimers) {
+            return 0;
+        }
         long wait = link == null ? INTERVAL.toNanos() : Math.max(0, dueNanos - clock.nanoTime());
         return journal.isBehind() ? Math.min(wait, REPLAY_DELAY.toNanos()) : wait;
+    }
+
+    private boolean takeTimersIn() {
+        try {
+            return timers.takeIn();
+        } catch (IOException | RuntimeException e) { // the next progress continues there
+            store.failingTasks().failed(TASK, e);
+            return false;
+        }
     }
 
     private void copy(MasterLink link) {

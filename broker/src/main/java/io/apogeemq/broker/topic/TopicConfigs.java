@@ -211,7 +211,7 @@ public final class TopicConfigs extends StateTable {
         journal.change(() -> entriesForDeleted(unwanted));
     }
 
-    Stream<String> names() {
+    public Stream<String> names() {
         return topics.keySet().stream();
     }
 

@@ -236,7 +236,9 @@ final class DelaySimulation {
         long from =
                 forgetsCopies
                         ? store.offsets().max()
-                        : Math.min(progress.copiedBelow(), Timers.copiedBelow(timerStore, store));
+                        : Math.min(
+                                progress.copiedBelow(LEVELS.size()),
+                                Timers.copiedBelow(timerStore, store));
         CopiedSources copied = new CopiedSources(store, from);
         MessageCopier copier =
                 new MessageCopier(store, HOST, topic -> 8, topic -> QueueLayout.PLAIN);

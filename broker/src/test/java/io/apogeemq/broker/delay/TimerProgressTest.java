@@ -14,6 +14,7 @@ import io.apogeemq.remoting.protocol.timer.WaitingTimer;
 import io.apogeemq.remoting.protocol.timer.WaitingTimerList;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.timer.TimerConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ class TimerProgressTest {
                     store.storeTimestamp(TopicName.TIMER_WHEEL, 0, 1) + Timers.ROLL_WINDOW_MILLIS;
             byte[] progress =
                     ByteBuffer.allocate(56).putLong(0, rolled + 2_000).putLong(24, 2).array();
-            new TimerProgress(store).copy(progress, store.offsets().max());
+            new TimerProgress(store, TimerConfig.DEFAULT).copy(progress, store.offsets().max());
         }
 
         try (BrokerFixture broker = new BrokerFixture(directory)) {

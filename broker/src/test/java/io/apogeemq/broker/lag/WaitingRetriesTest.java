@@ -114,6 +114,21 @@ class WaitingRetriesTest {
     }
 
     @Test
+    void findsRetriesAmongManyOtherTimers() {
+        GroupDriver patient = retryingAfter(Duration.ofHours(1));
+        for (int round = 1; round <= 2; round++) {
+            for (int i = 0; i < 20; i++) {
+                fail(patient, 1, BY_POLICY);
+                broker.send("T", 0, "TIMER_DELAY_SEC\00136000\2");
+            }
+            awaitWaitingAndReady(patient, 20L * round, 0);
+        }
+
+        broker.restart();
+        awaitWaitingAndReady(patient, 40, 0);
+    }
+
+    @Test
     void countsARetryOnceWhileAFullDiskMovesItForward() {
         GroupDriver patient = retryingAfter(Duration.ofHours(1));
         fail(patient, 2, BY_POLICY);

@@ -1,6 +1,5 @@
 package io.apogeemq.store.closed;
 
-import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.checkpoint.AbortMarker;
@@ -18,6 +17,7 @@ import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.repair.FileCopy;
 import io.apogeemq.store.replica.ConfirmedFile;
+import io.apogeemq.store.timer.TimerFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -189,20 +189,16 @@ public final class ClosedStore {
 
     /** Deletes the timer files. A master restores them from the log. */
     public void dropTimers() throws IOException {
-        files.delete(new AtomicFile(layout.timerCheckFile()).backupPath());
-        files.delete(layout.timerCheckFile());
-        files.delete(layout.timerWheelFile());
-        for (Path file : files.listFiles(layout.timerLogDir())) {
-            files.delete(file);
-        }
-        for (Path directory :
-                List.of(
-                        layout.timerCheckFile().getParent(),
-                        layout.timerLogDir(),
-                        layout.rootDir())) {
-            if (files.exists(directory)) {
-                files.forceDirectory(directory);
-            }
+        new TimerFiles(files, layout).dropAll();
+    }
+
+    /** Call before {@link #truncate}. Deletes the timer files if they count what that removes. */
+    public void truncateTimers(long logEnd) throws IOException {
+        List<LogFile> log = LogFile.of(files, layout.commitLogDir());
+        if (log.isEmpty() || logEnd <= log.get(0).firstOffset()) {
+            dropTimers(); // another history may follow
+        } else {
+            new TimerFiles(files, layout).truncate(logEnd);
         }
     }
 

@@ -1,8 +1,11 @@
 package io.apogeemq.store.timer;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 
 /**
  * Goes through the waiting timers in the order of the CommitLog, to release the oldest records. Their
@@ -12,6 +15,7 @@ import java.util.TreeMap;
  */
 public final class OldestTimers {
     private static final int UNITS_PER_CALL = 1000;
+    private static final int UNITS_PER_SEARCH = 10_000;
 
     private final TimerLog log;
     private final TimerWheel wheel;
@@ -59,6 +63,43 @@ public final class OldestTimers {
             position = log.after(position);
         }
         return true;
+    }
+
+    /**
+     * A part of the timers that wait for some topics.
+     *
+     * @param physicalOffsets ascending
+     * @param nextPosition where the search goes on in the timer log
+     */
+    public record Matches(List<Long> physicalOffsets, long nextPosition, boolean hasMore) {}
+
+    /**
+     * Searches a limited part of the timer log, and reads no record. Released timers are found, too.
+     *
+     * @param lastRecord physical offset behind which the search ends
+     */
+    public Matches find(long fromPosition, long lastRecord, IntPredicate isTopicHash)
+            throws IOException {
+        log.write();
+        List<Long> found = new ArrayList<>();
+        long first = wheel.firstUnit(Long.MAX_VALUE);
+        if (first == Long.MAX_VALUE) {
+            return new Matches(found, fromPosition, false);
+        }
+        long at = Math.max(fromPosition, first);
+        for (int i = 0; i < UNITS_PER_SEARCH && at < log.end(); i++) {
+            if (!log.read(at, unit)) {
+                throw new IOException("timer log can't be read at position " + at);
+            }
+            if (unit.physicalOffset() > lastRecord) {
+                return new Matches(found, at, false);
+            }
+            if (wheel.contains(unit.dueSecond(), at) && isTopicHash.test(unit.topicHash())) {
+                found.add(unit.physicalOffset());
+            }
+            at = log.after(at);
+        }
+        return new Matches(found, at, at < log.end());
     }
 
     /** Number of released units that are still in the wheel. */

@@ -75,7 +75,7 @@ record TimerCheck(
         return content.map(bytes -> of(ByteBuffer.wrap(bytes)));
     }
 
-    private static boolean isWhole(byte[] bytes, long recordsBelow) {
+    static boolean isWhole(byte[] bytes, long recordsBelow) {
         if (bytes.length != FILE_BYTES) {
             return false;
         }
@@ -123,7 +123,7 @@ record TimerCheck(
                 page.getInt(328));
     }
 
-    /** Whether we flushed a wheel with this. A replica saves only what is delivered. */
+    /** Whether we flushed a wheel with this. Otherwise it only says what is delivered. */
     boolean hasWheel() {
         return isOurs && (changes > 0 || logEnd > 0 || queueOffset > 0);
     }

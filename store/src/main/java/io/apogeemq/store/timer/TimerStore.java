@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
  * damaged it is cut off, and the timers behind are taken in again. Which of them are delivered is
  * known from {@link Delivered} and from the copies in the log.
  *
+ * <p>A replica delivers nothing. It empties the slots as its master does; see {@link #follow}.
+ *
  * <p>Threads: confined to the timer thread, except {@link #flush} and {@link #count}.
  *
  * <p>Errors: {@link #add} throws if the disk is full or broken; the timer was not added. {@link
@@ -48,6 +50,9 @@ public final class TimerStore implements AutoCloseable {
 
     /** Growth of the CommitLog after which the files are flushed even without a change. */
     private static final long LOG_BETWEEN_FLUSHES = 64 << 20;
+
+    /** The same while a timer waits: only then does a start search that part for copies. */
+    private static final long SEARCHED_LOG_BETWEEN_FLUSHES = 64 << 10;
 
     private final StoreFiles files;
     private final Path wheelPath;
@@ -119,11 +124,27 @@ public final class TimerStore implements AutoCloseable {
         store.second = clock.millis() / 1000;
         store.unsettledUntil = Math.max(store.second, newestCopyMillis / 1000);
         store.writtenBelow = queueEnd;
+        return store.loaded(logEnd, queueOffsetAt);
+    }
+
+    /** Opens the files of a replica, whose own clock says nothing about deliveries. */
+    static TimerStore openToFollow(
+            StoreFiles files,
+            StoreLayout layout,
+            TimerConfig config,
+            Clock clock,
+            long logEnd,
+            LongUnaryOperator queueOffsetAt)
+            throws IOException {
+        return new TimerStore(files, layout, config, clock).loaded(logEnd, queueOffsetAt);
+    }
+
+    private TimerStore loaded(long logEnd, LongUnaryOperator queueOffsetAt) throws IOException {
         try {
-            store.load(logEnd, queueOffsetAt);
-            return store;
+            load(logEnd, queueOffsetAt);
+            return this;
         } catch (IOException e) {
-            store.close();
+            close();
             throw e;
         }
     }
@@ -199,7 +220,10 @@ public final class TimerStore implements AutoCloseable {
             newestRecord = unit.physicalOffset();
             at = log.after(at);
         }
-        queueOffset = newestRecord == NONE ? 0 : queueOffsetAt.applyAsLong(newestRecord) + 1;
+        // If no unit is lost, the timers behind the newest one were left out as delivered.
+        if (!check.hasWheel() || isFileMissing || at < check.logEnd()) {
+            queueOffset = newestRecord == NONE ? 0 : queueOffsetAt.applyAsLong(newestRecord) + 1;
+        }
         logger.info(
                 "timer wheel rebuilt from the timer log from={} to={} nextQueueOffset={}",
                 first,
@@ -415,7 +439,29 @@ public final class TimerStore implements AutoCloseable {
         if (newSecond <= second) {
             return; // this second may be delivered in part
         }
-        for (long s = next(); s != NONE && s < newSecond; s = next()) {
+        clearBefore(newSecond);
+        if (newSecond > unsettledUntil && isComplete()) {
+            long recordsBelow = Math.max(takenInBelow, delivered.recordsBelow());
+            delivered = new Delivered(recordsBelow, newSecond, logEnd);
+        }
+    }
+
+    /**
+     * Takes the progress of a master, unless it does not cover what these files count. The caller
+     * takes in only the timers below {@link #delivered}: a late one would be cleared with its second.
+     */
+    public void follow(Delivered master) {
+        if (master.recordsBelow() >= takenInBelow
+                && master.second() >= delivered.second()
+                && master.second() > unsettledUntil
+                && !master.equals(delivered)) {
+            clearBefore(master.second());
+            delivered = master;
+        }
+    }
+
+    private void clearBefore(long newSecond) {
+        for (long s = next(); s != NONE && s < newSecond; s = wheel.next(s)) {
             wheel.clear(s);
         }
         due.begin(NONE);
@@ -425,9 +471,6 @@ public final class TimerStore implements AutoCloseable {
         second = newSecond;
         oldest.deliveredBefore(newSecond);
         interrupted.keySet().removeIf(over -> over < newSecond);
-        if (newSecond > unsettledUntil && isComplete()) {
-            delivered = new Delivered(takenInBelow, newSecond, logEnd);
-        }
     }
 
     /**
@@ -454,13 +497,16 @@ public final class TimerStore implements AutoCloseable {
         if (hasFlushFailed) {
             throw new IOException("timers could not be flushed");
         }
+        boolean hasTimers = check.oldestUnit() < check.logEnd();
+        long mostLog = hasTimers ? SEARCHED_LOG_BETWEEN_FLUSHES : LOG_BETWEEN_FLUSHES;
         boolean hasChanged =
                 hasFiles
                         && (wheel.hasChanged()
                                 || isWheelFileOutdated
                                 || queueOffset != check.queueOffset()
-                                || copiesFrom() - check.delivered().copiesFrom()
-                                        > LOG_BETWEEN_FLUSHES);
+                                || delivered.recordsBelow()
+                                        > Math.max(takenInBelow, check.delivered().recordsBelow())
+                                || copiesFrom() - check.delivered().copiesFrom() > mostLog);
         if (!hasChanged || prepared != null) {
             return !hasChanged;
         }
@@ -573,9 +619,15 @@ public final class TimerStore implements AutoCloseable {
         return delivered;
     }
 
-    /** Closes the files without flushing. */
+    /** Closes the files without flushing. No late {@link #flush} writes to them: they may be opened again. */
     @Override
     public void close() {
-        log.close();
+        flushing.lock();
+        try {
+            prepared = null;
+            log.close();
+        } finally {
+            flushing.unlock();
+        }
     }
 }

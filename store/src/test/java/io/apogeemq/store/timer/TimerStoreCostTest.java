@@ -84,7 +84,8 @@ class TimerStoreCostTest {
             timers.finish(logEnd);
         }
         Delivered delivered = new Delivered(0, clock.millis() / 1000, logEnd);
-        new ClosedTimers(StoreFiles.onDisk(), layout(), clock).markDelivered(delivered, logEnd);
+        new ClosedTimers(StoreFiles.onDisk(), layout(), clock, at -> -1)
+                .markDelivered(delivered, logEnd);
         StoreFiles files =
                 new ForwardingFiles(StoreFiles.onDisk()) {
                     @Override

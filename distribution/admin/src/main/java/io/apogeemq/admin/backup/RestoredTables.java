@@ -94,7 +94,7 @@ final class RestoredTables {
             write(configDir.resolve("delayOffset.json"), delays.get());
         }
         if (before.isPresent()) {
-            new TimerProgress(store).copy(base.timers(), base.logEnd());
+            TimerProgress.restore(store, base.timers(), base.logEnd());
         }
     }
 
