@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.common.Live;
 import io.apogeemq.store.append.AppendOutcome;
 import io.apogeemq.store.append.AppendReceipt;
 import java.io.IOException;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store that has led follows again, without being closed. */
-@Live
 class ResignTest {
     @TempDir private Path root;
 
