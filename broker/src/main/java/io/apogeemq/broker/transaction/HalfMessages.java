@@ -3,6 +3,7 @@ package io.apogeemq.broker.transaction;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 
 /**
  * Which half messages are open, and how the latest others ended. The first decision about a half
@@ -214,6 +215,11 @@ final class HalfMessages {
         return taken;
     }
 
+    /** How many {@link #takeEnded} would return now. */
+    synchronized int endedCount() {
+        return endedCount;
+    }
+
     /** Whether half messages have ended since the last {@link #takeEnded}, or are about to. */
     synchronized boolean hasEnded() {
         return endedCount > 0 || ending > 0;
@@ -255,9 +261,18 @@ final class HalfMessages {
 
     /** The first open half message from this queue offset on, or {@link #NONE}. */
     long nextOpen(long from) {
+        return next(from, code -> code > 0 && (code & ENDING) == 0);
+    }
+
+    /** The same, but it may also be one that is being added or ended. */
+    long nextUnended(long from) {
+        return next(from, code -> code >= 0);
+    }
+
+    private long next(long from, IntPredicate isWanted) {
         long at = from;
         while (at >= 0) {
-            long found = nextOpenWithinStep(at);
+            long found = nextWithinStep(at, isWanted);
             if (found >= 0 || found == NONE) {
                 return found;
             }
@@ -267,12 +282,11 @@ final class HalfMessages {
     }
 
     /** Returns the complement of the offset where the search goes on, so that others get the lock. */
-    private synchronized long nextOpenWithinStep(long from) {
+    private synchronized long nextWithinStep(long from, IntPredicate isWanted) {
         long at = Math.max(from, first);
         long limit = Math.min(end, at + STEP);
         while (at < limit) {
-            short code = ring[slot(at)];
-            if (code > 0 && (code & ENDING) == 0) {
+            if (isWanted.test(ring[slot(at)])) {
                 return at;
             }
             at++;

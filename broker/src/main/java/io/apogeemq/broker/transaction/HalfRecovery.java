@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>all half messages from the saved offset on are open,
- *   <li>except those that an op record names,
+ *   <li>except those that an op record names or {@link OpSummary sums up},
  *   <li>those that have a copy in the log, which a crash can leave without an op record,
  *   <li>and those of which RocketMQ has stored another copy, as it does whenever it asks a producer.
  * </ol>
@@ -36,6 +36,9 @@ final class HalfRecovery {
     private final ConsumerOffsets offsets;
     private final HalfMessages halves;
     private final OpRecords opRecords;
+
+    private long summedUpBelow; // physical offset; older op records say nothing new
+    private long lastEnded = HalfMessages.NONE; // queue offset
 
     HalfRecovery(
             MessageStore store, ConsumerOffsets offsets, HalfMessages halves, OpRecords opRecords) {
@@ -63,7 +66,7 @@ final class HalfRecovery {
         }
         halves.load(from, end);
         if (from < end) {
-            store.readToEnd(TopicName.TRANSACTION_OP, 0, firstOp(from), this::apply);
+            readOps(firstOp(from));
             findCopies(recordedBelow);
             log.info("open transactions found count={} queueOffset={}", halves.openCount(), from);
         }
@@ -84,9 +87,23 @@ final class HalfRecovery {
         return Math.min(Math.max(saved, store.minOffset(topic, 0)), end);
     }
 
+    /** Reads backwards, until a summary stands for the rest. */
+    private void readOps(long first) {
+        String topic = TopicName.TRANSACTION_OP;
+        long end = store.maxOffset(topic, 0);
+        for (long to = end;
+                to > first && store.physicalOffset(topic, 0, to - 1) >= summedUpBelow; ) {
+            long from = Math.max(first, to - Math.max(OpRecords.RECORDS_PER_SUMMARY, end - to));
+            store.queues()
+                    .cursor(topic, 0, from)
+                    .readTo(to, () -> true, found -> found.slices().forEach(this::apply));
+            to = from;
+        }
+        opRecords.found(first, lastEnded);
+    }
+
     private void apply(MappedSlice slice) {
         for (SourceRecord record : SourceRecord.allOf(slice)) {
-            long last = HalfMessages.NONE;
             String[] numbers = body(record).split(",");
             for (String number : numbers) {
                 try {
@@ -95,7 +112,7 @@ final class HalfRecovery {
                         continue;
                     }
                     halves.setEnded(half);
-                    last = Math.max(last, half);
+                    lastEnded = Math.max(lastEnded, half);
                 } catch (NumberFormatException e) {
                     log.warn(
                             "not the offset of a half message, ignored physicalOffset={} text={}",
@@ -103,8 +120,24 @@ final class HalfRecovery {
                             number);
                 }
             }
-            opRecords.found(record.queueOffset(), last);
+            OpSummary.parse(record.property(OpSummary.PROPERTY)).ifPresent(it -> apply(it, record));
         }
+    }
+
+    private void apply(OpSummary summary, SourceRecord op) {
+        long lastHalfAt = store.physicalOffset(TopicName.TRANSACTION_HALF, 0, summary.below() - 1);
+        if (summary.below() > halves.end() || lastHalfAt > op.physicalOffset()) {
+            return; // a power cut has taken its half messages, and others may have their offsets
+        }
+        for (long at = halves.nextOpen(0);
+                at != HalfMessages.NONE && at < summary.below();
+                at = halves.nextOpen(at + 1)) {
+            if (summary.hasEnded(at)) {
+                halves.setEnded(at);
+            }
+        }
+        lastEnded = Math.max(lastEnded, summary.below() - 1);
+        summedUpBelow = Math.max(summedUpBelow, lastHalfAt);
     }
 
     /** A power cut can keep the record of a rollback and lose its half message, whose offset another one gets. */

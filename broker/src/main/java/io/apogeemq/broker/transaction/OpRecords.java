@@ -44,8 +44,12 @@ final class OpRecords implements TimedWork, AutoCloseable {
     private static final int RECORDS_PER_RUN = 512; // they share an element of needed
     private static final int MOST_RUNS_AT_CLOSE = 4; // two are enough if nothing has to be retried
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
-    private static final byte[] PROPERTIES =
-            MessageProperties.builder().put(PropertyKeys.TAGS, "d").build().encodeToBytes();
+    private static final MessageProperties TAGGED =
+            MessageProperties.EMPTY.with(PropertyKeys.TAGS, "d");
+    private static final byte[] PROPERTIES = TAGGED.encodeToBytes();
+
+    /** A start may read so many op records in place of an {@link OpSummary}. */
+    static final int RECORDS_PER_SUMMARY = 64;
 
     private final HalfMessages halves;
     private final MessageStore store;
@@ -63,6 +67,8 @@ final class OpRecords implements TimedWork, AutoCloseable {
             batchOpsFrom; // queue offset; no op record below it names a half message of the batch
     private long laterOpsFrom; // the same for those that ended later
     private long nextOp; // queue offset of the next op record
+    private long summedUpAt; // nextOp at the last summary
+    private byte[] lastProperties = PROPERTIES; // of the batch's last op record
 
     /** The first of a run of op records, and the last half message that the run names. */
     record OpRecord(long queueOffset, long lastHalf) {}
@@ -98,6 +104,8 @@ final class OpRecords implements TimedWork, AutoCloseable {
         if (isDone) {
             batchOpsFrom = laterOpsFrom;
             laterOpsFrom = store.nextOffset(TopicName.TRANSACTION_OP, 0);
+            // First, so that whatever it calls ended is in this batch or an earlier one.
+            lastProperties = isSummaryDue() ? withSummary() : PROPERTIES;
             HalfMessages.Ended ended = halves.takeEnded(store.offsets().max());
             batch = ended.queueOffsets().length == 0 ? null : ended;
             recorded = 0;
@@ -107,6 +115,20 @@ final class OpRecords implements TimedWork, AutoCloseable {
         return isIdle ? UNTIL_WOKEN : INTERVAL_MILLIS;
     }
 
+    private boolean isSummaryDue() {
+        long oldest = halves.nextUnended(0);
+        int ended = halves.endedCount();
+        return ended > 0
+                && nextOp + ended - summedUpAt >= RECORDS_PER_SUMMARY
+                && oldest != HalfMessages.NONE
+                && halves.end() - oldest >= RECORDS_PER_SUMMARY;
+    }
+
+    private byte[] withSummary() {
+        summedUpAt = nextOp + halves.endedCount();
+        return TAGGED.with(OpSummary.PROPERTY, OpSummary.of(halves).text()).encodeToBytes();
+    }
+
     /**
      * Records a rollback ahead of its batch, so that the answer can wait for it. Any thread.
      *
@@ -114,7 +136,7 @@ final class OpRecords implements TimedWork, AutoCloseable {
      */
     AppendReceipt recordRollback(long queueOffset, boolean isStaged) {
         AppendReceipt stored = new AppendReceipt();
-        AppendRequest request = request(queueOffset);
+        AppendRequest request = request(queueOffset, PROPERTIES);
         if (isStaged) {
             store.stage(request, stored);
         } else {
@@ -123,13 +145,13 @@ final class OpRecords implements TimedWork, AutoCloseable {
         return stored;
     }
 
-    private AppendRequest request(long half) {
+    private AppendRequest request(long half, byte[] properties) {
         return AppendRequest.internal(
                 TopicName.TRANSACTION_OP,
                 storeHost,
                 store.now(),
                 Long.toString(half).getBytes(StandardCharsets.US_ASCII),
-                PROPERTIES);
+                properties);
     }
 
     private boolean isFlushed(long physicalOffset) {
@@ -140,7 +162,8 @@ final class OpRecords implements TimedWork, AutoCloseable {
     private boolean record() {
         long[] ended = batch.queueOffsets();
         for (; recorded < ended.length; recorded++) {
-            store.stage(request(ended[recorded]), receipt);
+            byte[] properties = recorded == ended.length - 1 ? lastProperties : PROPERTIES;
+            store.stage(request(ended[recorded], properties), receipt);
             if (!receipt.isStored()) {
                 break;
             }
