@@ -11,10 +11,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.store.file.ForwardingFiles;
+import io.apogeemq.store.file.StoreFile;
+import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.replica.ConfirmedFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +56,33 @@ class ConfirmedOffsetTest {
             acknowledged.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
             awaitDispatched(store);
             assertEquals(List.of("one", "two"), bodies(store, "t", 0, 0));
+        }
+    }
+
+    @Test
+    void anInterruptDuringAWriteLosesNoConfirmedOffset() throws IOException {
+        AtomicBoolean interrupts = new AtomicBoolean(true);
+        StoreFiles files =
+                new ForwardingFiles(StoreFiles.onDisk()) {
+                    @Override
+                    public StoreFile open(Path path) throws IOException {
+                        return new ForwardingFile(super.open(path)) {
+                            @Override
+                            public void write(ByteBuffer source, long position) throws IOException {
+                                if (interrupts.getAndSet(false)) {
+                                    Thread.currentThread().interrupt();
+                                }
+                                super.write(source, position);
+                            }
+                        };
+                    }
+                };
+        try (var file = new ConfirmedFile(files, root.resolve("confirmed"), 0)) {
+            file.create();
+            file.advance(7);
+
+            assertTrue(Thread.interrupted());
+            assertEquals(7, ConfirmedFile.read(files, file.path()));
         }
     }
 

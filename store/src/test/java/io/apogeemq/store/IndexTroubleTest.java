@@ -57,7 +57,7 @@ class IndexTroubleTest {
         try (MessageStore store = open(often, Clock.SYSTEM, files)) {
             appendNumbered(store, 0, 20);
             awaitIndexed(store);
-            files.fail(Operation.FORCE_MAP, INDEX, "Input/output error");
+            files.fail(Operation.FORCE, INDEX, "Input/output error");
             appendNumbered(store, 20, 30);
             Awaitility.await().until(() -> store.stats().index().failures() > 0);
             assertInstanceOf(StoreState.Writable.class, store.state());

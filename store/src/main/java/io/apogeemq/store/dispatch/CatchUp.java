@@ -40,7 +40,7 @@ final class CatchUp {
         }
         long wait = target.prepare();
         if (wait != CatchUpTarget.READY) {
-            return wait == CatchUpTarget.NOT_YET ? 0 : wait;
+            return wait;
         }
         logOnce(dispatched);
         long end = target.completeBelow() + BYTES_PER_TURN;

@@ -17,16 +17,13 @@ public interface CatchUpTarget extends DerivedStore {
     /** Result of {@link #prepare}: ready for records. */
     long READY = 0;
 
-    /** Result of {@link #prepare}: call it again first. */
-    long NOT_YET = 1;
-
     /** Whether {@code accept} skips records. */
     boolean isLagging();
 
     /**
-     * Takes one bounded step towards accepting records.
+     * Gets ready to accept records.
      *
-     * @return {@link #READY}, {@link #NOT_YET}, or the nanoseconds to wait before the next call
+     * @return {@link #READY}, or the nanoseconds to wait before the next call
      */
     long prepare();
 

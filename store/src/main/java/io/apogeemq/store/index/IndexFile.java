@@ -1,15 +1,13 @@
 package io.apogeemq.store.index;
 
-import io.apogeemq.store.file.FileMap;
+import io.apogeemq.store.file.ForceFailed;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,18 +26,16 @@ import org.slf4j.LoggerFactory;
  *
  * Source: store spec, "IndexFile".
  *
- * <p>Written entries never change. A checkpoint flushes the new entries, then the header and the
- * mark that count them. Slots are flushed only when the file is full or closed; after a crash they
- * are rebuilt from the entries.
+ * <p>The file is not mapped, because a page fault on a hung disk would stop the whole JVM. A
+ * checkpoint flushes the new entries, then the header and the mark that count them. It links them
+ * when {@link IndexChains} finds that worth while, and when the file is full or closed.
  *
- * <p>Threads: written by one thread; searched by any, with a lease; flushed by the checkpoint
- * thread.
+ * <p>Threads: written by one thread; searched by any; flushed by the checkpoint thread, with a
+ * lease.
  */
 final class IndexFile {
 
     private static final Logger log = LoggerFactory.getLogger(IndexFile.class);
-    private static final VarHandle INTS =
-            MethodHandles.byteBufferViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     static final int HASH = 0;
     static final int PHYSICAL_OFFSET = 4;
     static final int SECONDS = 12;
@@ -48,38 +44,35 @@ final class IndexFile {
     private final Path path;
     private final IndexSize size;
     private final StoreFile file;
-    private final FileMap map;
-    private final ByteBuffer buffer;
+    private final IndexEntries entries;
+    private final IndexChains chains;
     private final AtomicInteger leases = new AtomicInteger(1); // 1 for the owner
 
     // written by: the writing thread
-    private final AtomicInteger nextEntry;
     private volatile long beginTimestamp;
-    private volatile boolean isSearchable;
-    private long endTimestamp; // published by nextEntry
+    private volatile long beginPhysicalOffset;
+    private long endTimestamp; // published by the number of entries
     private long endPhysicalOffset; // the same
-    private int slotsUsed;
-    private IndexBlocks blocks;
-    private int relinked;
 
     // written by: the checkpoint thread, or by an opening one before
     private volatile boolean isSealed;
     private boolean isNameForced;
+    private boolean isMarkCurrent;
     private int forcedEntries;
-    private long forcedBelow = -1;
+    private long forcedBelow;
 
-    private IndexFile(Path path, IndexSize size, StoreFile file, FileMap map, IndexHeader header) {
+    private IndexFile(
+            Path path, IndexSize size, StoreFile file, IndexHeader header, int linkedBelow) {
         this.path = path;
         this.size = size;
         this.file = file;
-        this.map = map;
-        this.buffer = map.buffer();
-        this.nextEntry = new AtomicInteger(header.nextEntry());
+        this.entries = new IndexEntries(file, size, header.nextEntry());
+        this.chains = new IndexChains(file, size, entries, linkedBelow, header.slotsUsed());
         this.beginTimestamp = header.beginTimestamp();
+        this.beginPhysicalOffset = header.beginPhysicalOffset();
         this.endTimestamp = header.endTimestamp();
-        this.endPhysicalOffset = header.nextEntry() == 1 ? -1 : header.endPhysicalOffset();
-        this.slotsUsed = header.slotsUsed();
-        this.blocks = new IndexBlocks(file, buffer, size, header.nextEntry());
+        this.endPhysicalOffset = header.endPhysicalOffset();
+        this.forcedEntries = header.nextEntry();
     }
 
     /** Creates an empty file; its name is durable after the first {@link #force}. */
@@ -87,10 +80,7 @@ final class IndexFile {
         StoreFile file = files.create(path);
         try {
             file.setLength(size.fileBytes());
-            FileMap map = file.map(size.fileBytes());
-            IndexFile made = new IndexFile(path, size, file, map, IndexHeader.EMPTY);
-            made.isSearchable = true;
-            return made;
+            return new IndexFile(path, size, file, IndexHeader.EMPTY, 1);
         } catch (IOException e) {
             file.close();
             files.delete(path);
@@ -98,21 +88,13 @@ final class IndexFile {
         }
     }
 
-    /**
-     * Opens a file of the right length.
-     *
-     * @param header of the valid part
-     * @param hasChains whether slots and links are valid; if not, call {@link #relink} first
-     */
-    static IndexFile open(
-            StoreFile file, Path path, IndexSize size, IndexHeader header, boolean hasChains)
-            throws IOException {
-        FileMap map = file.map(size.fileBytes());
-        IndexFile opened = new IndexFile(path, size, file, map, header);
-        opened.isSearchable = hasChains;
+    /** Opens a file of the right length. */
+    static IndexFile open(StoreFile file, Path path, IndexSize size, IndexLoader.ValidPart valid) {
+        IndexFile opened = new IndexFile(path, size, file, valid.header(), valid.linkedBelow());
         opened.isNameForced = true;
-        opened.forcedEntries = header.nextEntry();
-        opened.isSealed = hasChains && opened.isFull();
+        opened.forcedBelow = valid.completeBelow();
+        opened.isSealed = valid.hasChains() && opened.isFull();
+        opened.isMarkCurrent = opened.isSealed && valid.hasMark();
         return opened;
     }
 
@@ -123,35 +105,23 @@ final class IndexFile {
     // ---- writing
 
     boolean isFull() {
-        return nextEntry.getPlain() >= size.entries();
+        return nextEntry() >= size.entries();
     }
 
     /**
-     * Adds an entry. Hot: no allocation, no lock; the cost is one random memory access.
+     * Adds an entry. Hot: no allocation, and one write for thousands of entries.
      *
-     * @throws IOException if its blocks can't be allocated; nothing has changed then
+     * @throws IOException if the entries before it can't be written; nothing has changed then
      */
     void put(int hash, long physicalOffset, long storeTimestamp) throws IOException {
-        int entry = nextEntry.getPlain();
-        int slotAt = size.slotAt(hash);
-        int at = size.entryAt(entry);
-        blocks.require(slotAt, at);
-        if (entry == 1) {
+        entries.makeRoom();
+        if (isEmpty()) {
             beginTimestamp = storeTimestamp;
+            beginPhysicalOffset = physicalOffset;
         }
-        int older = buffer.getInt(slotAt);
-        if (older < 1 || older >= entry) {
-            older = 0;
-            slotsUsed++;
-        }
-        buffer.putInt(at + HASH, hash);
-        buffer.putLong(at + PHYSICAL_OFFSET, physicalOffset);
-        buffer.putInt(at + SECONDS, secondsSinceBegin(storeTimestamp));
-        buffer.putInt(at + OLDER, older);
         endTimestamp = storeTimestamp;
         endPhysicalOffset = physicalOffset;
-        nextEntry.setRelease(entry + 1);
-        INTS.setRelease(buffer, slotAt, entry); // publishes the entry before the slot
+        entries.append(hash, physicalOffset, secondsSinceBegin(storeTimestamp));
     }
 
     private int secondsSinceBegin(long storeTimestamp) {
@@ -159,147 +129,135 @@ final class IndexFile {
         return seconds <= 0 ? 0 : (int) Math.min(seconds, Integer.MAX_VALUE);
     }
 
-    /** Whether {@link #relink} must be called until it is done. */
-    boolean needsRelink() {
-        return !isSearchable;
-    }
-
-    /**
-     * Rebuilds slots and links from the entries, some at a time.
-     *
-     * @return whether the entries are valid so far; if not, the file can't be used
-     */
-    boolean relink(int entries) throws IOException {
-        if (relinked == 0) {
-            blocks.clearSlots();
-            slotsUsed = 0;
-            relinked = 1;
+    /** Durably drops all entries that point to an offset or behind. Needs no room on the disk. */
+    void truncate(long logEnd) throws IOException {
+        IndexEntries.Cursor cursor = entries.cursor(file, IndexEntries.SMALL_BLOCK);
+        int next = nextEntry();
+        while (next > 1 && cursor.moveTo(next - 1).physicalOffset() >= logEnd) {
+            next--;
         }
-        int end = (int) Math.min((long) relinked + entries, nextEntry.getPlain());
-        long before = relinked == 1 ? -1 : physicalOffset(relinked - 1);
-        for (int entry = relinked; entry < end; entry++) {
-            int at = size.entryAt(entry);
-            int hash = buffer.getInt(at + HASH);
-            long physicalOffset = buffer.getLong(at + PHYSICAL_OFFSET);
-            if (hash < 0 || physicalOffset < before || buffer.getInt(at + SECONDS) < 0) {
-                return false;
+        if (next < nextEntry()) {
+            if (next < chains.linkedBelow()) {
+                distrustChains();
+                chains.unlinkFrom(next);
             }
-            before = physicalOffset;
-            int slotAt = size.slotAt(hash);
-            int older = buffer.getInt(slotAt);
-            slotsUsed += older == 0 ? 1 : 0;
-            if (buffer.getInt(at + OLDER) != older) {
-                buffer.putInt(at + OLDER, older);
-            }
-            buffer.putInt(slotAt, entry);
+            endTimestamp = earliest(cursor) + 999;
+            endPhysicalOffset = cursor.physicalOffset();
+            entries.dropFrom(next);
+            isSealed = false;
         }
-        relinked = end;
-        isSearchable = end == nextEntry.getPlain();
-        return true;
-    }
-
-    /**
-     * Durably drops all entries that point to an offset or behind; call {@link #relink} afterwards.
-     *
-     * @param completeBelow new value in the mark
-     */
-    void truncate(long logEnd, long completeBelow) throws IOException {
-        int low = 1;
-        int high = nextEntry.getPlain();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (physicalOffset(middle) < logEnd) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
+        int uncounted = forcedEntries - next;
+        if (uncounted > 0 || logEnd < forcedBelow) {
+            flush();
+            // The mark first: one that counts more than the header is taken for damage.
+            writeMark(Math.min(next, forcedEntries), Math.min(logEnd, forcedBelow), isSealed);
         }
-        if (low > forcedEntries) {
-            int from = size.entryAt(Math.max(1, forcedEntries));
-            map.force(from, size.entryAt(low) - from);
+        if (uncounted > 0) {
+            writeHeader(next, false);
+            // A linked entry behind the end would look like another writer's.
+            int cleared = Math.min(uncounted, IndexEntries.LARGE_BLOCK);
+            file.write(ByteBuffer.allocate(cleared * IndexSize.ENTRY_BYTES), size.entryAt(next));
         }
-        if (low == nextEntry.getPlain()) {
-            // All entries stay, but the mark may cover records that are gone.
-            writeProgress(low, completeBelow, isSealed);
-            return;
-        }
-        endTimestamp = low == 1 ? 0 : latest(low - 1);
-        endPhysicalOffset = low == 1 ? -1 : physicalOffset(low - 1);
-        nextEntry.set(low);
-        blocks = new IndexBlocks(file, buffer, size, low);
-        isSearchable = false;
-        isSealed = false;
-        relinked = 0;
-        writeProgress(low, completeBelow, false);
     }
 
     // ---- durability
 
     /**
-     * Flushes all current entries, then the header and the mark; a full file is flushed as a whole
-     * and sealed.
+     * Flushes all current entries, then the header and the mark; a full file is sealed.
      *
      * @param completeBelow every record below is in this file or in an older, flushed one
-     * @param whole whether to flush the slots too
+     * @param whole whether to link all entries, as RocketMQ expects after a clean stop
+     * @throws IOException the call can be repeated, except after {@link ForceFailed} and {@link DamagedIndex}
      */
     void force(StoreFiles files, long completeBelow, boolean whole) throws IOException {
-        int next = nextEntry.getAcquire();
-        boolean linked = isSearchable;
-        boolean all = linked && (whole || next >= size.entries());
-        if (isSealed || (!whole && next == forcedEntries && completeBelow == forcedBelow)) {
+        if (isSealed) {
+            // Records without keys may follow, and no start should read them again.
+            if (isMarkCurrent && completeBelow > forcedBelow) {
+                writeMark(forcedEntries, completeBelow, true);
+            }
+            return;
+        }
+        int next = entries.writeOut();
+        boolean all = whole || next == size.entries();
+        boolean links = chains.linkedBelow() < next && (all || chains.isDue(next));
+        boolean hasChanged = links || next != forcedEntries;
+        if (!all && !hasChanged && isMarkCurrent && completeBelow == forcedBelow) {
             return;
         }
         if (!isNameForced) {
-            file.force();
+            flush();
             files.forceDirectory(path.toAbsolutePath().getParent());
             isNameForced = true;
         }
-        if (all) {
-            map.force(0, size.fileBytes());
-        } else if (next > forcedEntries) {
-            int from = size.entryAt(Math.max(1, forcedEntries));
-            map.force(from, size.entryAt(next) - from);
+        isMarkCurrent = false;
+        if (links) {
+            distrustChains();
+            chains.linkBelow(next);
         }
-        writeProgress(next, completeBelow, all);
-        isSealed = linked && next >= size.entries();
+        flush();
+        writeHeader(next, all);
+        writeMark(next, completeBelow, all);
+        isMarkCurrent = true;
+        isSealed = next == size.entries();
     }
 
-    private void writeProgress(int next, long completeBelow, boolean chainsForced)
-            throws IOException {
-        file.write(header(next).toBytes(), 0);
-        map.force(0, IndexSize.HEADER_BYTES);
+    /** Call before slots change: a crash may leave any part of that change. */
+    private void distrustChains() throws IOException {
+        chains.writeNote(IndexChains.UNKNOWN);
+        writeMark(forcedEntries, forcedBelow, false);
+    }
+
+    private void writeHeader(int next, boolean isFinal) throws IOException {
+        IndexHeader header = IndexHeader.EMPTY;
+        if (next > 1) {
+            long last = entries.cursor(file, 1).moveTo(next - 1).physicalOffset();
+            header =
+                    new IndexHeader(
+                            beginTimestamp,
+                            endTimestamp,
+                            beginPhysicalOffset,
+                            last,
+                            chains.slotsUsed(),
+                            next);
+            chains.writeNote(isFinal ? IndexChains.UNKNOWN : chains.linkedBelow());
+        }
+        file.write(header.toBytes(), 0);
+        flush();
+    }
+
+    private void writeMark(int next, long completeBelow, boolean chainsForced) throws IOException {
         file.write(new IndexMark(chainsForced, next, completeBelow).toBytes(), size.entryAt(0));
-        map.force(size.entryAt(0), IndexSize.ENTRY_BYTES);
+        flush();
         forcedEntries = next;
         forcedBelow = completeBelow;
     }
 
-    private IndexHeader header(int next) {
-        boolean isEmpty = next == 1;
-        return new IndexHeader(
-                beginTimestamp,
-                endTimestamp,
-                isEmpty ? 0 : physicalOffset(1),
-                isEmpty ? 0 : physicalOffset(next - 1),
-                slotsUsed,
-                next);
+    private void flush() throws ForceFailed {
+        try {
+            file.force();
+        } catch (IOException e) {
+            throw new ForceFailed("index file '" + path + "' could not be flushed", e);
+        }
     }
 
-    /** Whether the file is full and flushed: it does not change any more. */
+    /** Whether the file is full and flushed: only its mark may still change. */
     boolean isSealed() {
         return isSealed;
     }
 
     // ---- reading
 
-    /** Whether the file can be searched now. */
-    boolean isSearchable() {
-        return isSearchable;
+    IndexEntries entries() {
+        return entries;
+    }
+
+    IndexChains chains() {
+        return chains;
     }
 
     /** Number of the next entry. */
     int nextEntry() {
-        return nextEntry.getAcquire();
+        return entries.next();
     }
 
     boolean isEmpty() {
@@ -315,9 +273,9 @@ final class IndexFile {
         return nextEntry() == 1 ? 0 : endTimestamp;
     }
 
-    /** Physical offset of the first entry, -1 without one; with a lease only. */
+    /** Physical offset of the first entry, -1 without one. */
     long beginPhysicalOffset() {
-        return nextEntry() == 1 ? -1 : physicalOffset(1);
+        return nextEntry() == 1 ? -1 : beginPhysicalOffset;
     }
 
     /** Physical offset of the newest entry, -1 without one. */
@@ -325,33 +283,9 @@ final class IndexFile {
         return nextEntry() == 1 ? -1 : endPhysicalOffset;
     }
 
-    /** The newest entry in the chain of a hash, 0 if there is none. */
-    int newest(int hash) {
-        int entry = (int) INTS.getAcquire(buffer, size.slotAt(hash));
-        return entry >= 1 && entry < nextEntry() ? entry : 0;
-    }
-
-    int hash(int entry) {
-        return buffer.getInt(size.entryAt(entry) + HASH);
-    }
-
-    long physicalOffset(int entry) {
-        return buffer.getLong(size.entryAt(entry) + PHYSICAL_OFFSET);
-    }
-
-    /** Number of the next older entry of the chain, 0 at its end. */
-    int older(int entry) {
-        return buffer.getInt(size.entryAt(entry) + OLDER);
-    }
-
-    /** Lower bound of an entry's store time. */
-    long earliest(int entry) {
-        return beginTimestamp + 1000L * buffer.getInt(size.entryAt(entry) + SECONDS);
-    }
-
-    /** Upper bound of an entry's store time. */
-    long latest(int entry) {
-        return earliest(entry) + 999;
+    /** Lower bound of an entry's store time, which is less than a second later. */
+    long earliest(IndexEntries.Cursor entry) {
+        return beginTimestamp + 1000L * entry.seconds();
     }
 
     /** Whether two hashes share a slot. */
@@ -359,7 +293,7 @@ final class IndexFile {
         return other >= 0 && hash % size.slots() == other % size.slots();
     }
 
-    /** Takes a lease; if true, the map stays until {@link #release}. */
+    /** Takes a lease; if true, the file stays open until {@link #release}. */
     boolean tryLease() {
         while (true) {
             int n = leases.get();
@@ -372,10 +306,9 @@ final class IndexFile {
         }
     }
 
-    /** Returns a lease; the last one unmaps the file. */
+    /** Returns a lease; the last one closes the file. */
     void release() {
         if (leases.decrementAndGet() == 0) {
-            map.unmap();
             try {
                 file.close();
             } catch (IOException e) {
@@ -385,16 +318,16 @@ final class IndexFile {
     }
 
     /** Hashes of the entries of one record at the end of the file, newest first. */
-    static int[] hashesAtEnd(IndexFile file, long physicalOffset) {
-        int next = file.nextEntry();
-        int entry = next - 1;
-        while (entry >= 1 && file.physicalOffset(entry) == physicalOffset) {
-            entry--;
+    int[] hashesAtEnd(long physicalOffset) throws IOException {
+        if (endPhysicalOffset() != physicalOffset) {
+            return new int[0];
         }
-        int[] hashes = new int[next - 1 - entry];
-        for (int i = 0; i < hashes.length; i++) {
-            hashes[i] = file.hash(next - 1 - i);
+        IndexEntries.Cursor cursor = entries.cursor(file, IndexEntries.SMALL_BLOCK);
+        IntStream.Builder hashes = IntStream.builder();
+        int entry = nextEntry() - 1;
+        while (entry >= 1 && cursor.moveTo(entry--).physicalOffset() == physicalOffset) {
+            hashes.add(cursor.hash());
         }
-        return hashes;
+        return hashes.build().toArray();
     }
 }

@@ -40,6 +40,9 @@ final class IndexLoader {
     private final LastStop stop;
     private final LongUnaryOperator storeTimes;
     private final LogReplay replay;
+    private long completeBelow; // by the files loaded so far
+    private boolean isOfThisLog;
+    private IndexSize otherSize; // of the last file that had not the configured one, or null
 
     /**
      * The loaded files.
@@ -49,8 +52,17 @@ final class IndexLoader {
      */
     record Loaded(List<IndexFile> files, long completeBelow, boolean wasDamaged) {}
 
-    /** The valid part of a file. */
-    private record ValidPart(IndexHeader header, boolean hasChains, long completeBelow) {}
+    /**
+     * The valid part of a file.
+     *
+     * @param hasChains whether it was sealed or closed, so that no entry is missing or unlinked
+     */
+    record ValidPart(
+            IndexHeader header,
+            boolean hasMark,
+            boolean hasChains,
+            int linkedBelow,
+            long completeBelow) {}
 
     /**
      * @param storeTimes store time of the record at a physical offset, negative if unknown
@@ -85,7 +97,7 @@ final class IndexLoader {
             }
         }
         List<IndexFile> loaded = new ArrayList<>();
-        long completeBelow = 0;
+        isOfThisLog = paths.size() > 1 && beginsInTheLog(paths.get(paths.size() - 1));
         boolean hasRemoved = false;
         for (int i = 0; i < paths.size(); i++) {
             StoreFile file = files.open(paths.get(i));
@@ -104,13 +116,7 @@ final class IndexLoader {
                                 : validate(file, paths.get(i), size.get(), lastEnd(loaded));
                 if (valid.isPresent()) {
                     hasChains = valid.get().hasChains();
-                    loaded.add(
-                            IndexFile.open(
-                                    file,
-                                    paths.get(i),
-                                    size.get(),
-                                    valid.get().header(),
-                                    hasChains));
+                    loaded.add(IndexFile.open(file, paths.get(i), size.get(), valid.get()));
                     completeBelow = Math.max(completeBelow, valid.get().completeBelow());
                     isTaken = true;
                 }
@@ -134,6 +140,16 @@ final class IndexLoader {
             log.warn("index file is missing, rebuilding it from the log directory={}", directory);
         }
         return new Loaded(loaded, completeBelow, isMissing || (hasRemoved && !isExcused));
+    }
+
+    private boolean beginsInTheLog(Path path) throws IOException {
+        try (StoreFile file = files.openToRead(path)) {
+            IndexHeader header = IndexHeader.read(bytes(file, 0, IndexSize.HEADER_BYTES));
+            return header.nextEntry() > 1
+                    && header.beginPhysicalOffset() >= 0
+                    && storeTimes.applyAsLong(header.beginPhysicalOffset())
+                            == header.beginTimestamp();
+        }
     }
 
     /** Whether keys were dispatched for which the loaded files have no room. */
@@ -198,8 +214,11 @@ final class IndexLoader {
             log.warn("index file before this one is missing or outdated file={}", path);
             return Optional.empty();
         }
+        boolean hasChains = hasChains(mark, size, next);
+        int linkedBelow = hasChains ? next : IndexChains.afterCrash(file, size, mark.orElseThrow());
         return Optional.of(
-                new ValidPart(valid, hasChains(mark, size, next), complete(mark, valid)));
+                new ValidPart(
+                        valid, mark.isPresent(), hasChains, linkedBelow, complete(mark, valid)));
     }
 
     /**
@@ -207,7 +226,7 @@ final class IndexLoader {
      * one read decides; if none is found within the limit, the files are accepted.
      */
     private boolean joins(long endBefore, long begin) {
-        long at = Math.max(endBefore, stop.logMinOffset());
+        long at = Math.max(completeBelow, stop.logMinOffset());
         long searchedBelow = Math.min(begin, at + MAX_BYTES_WITHOUT_KEYS);
         while (at < searchedBelow) {
             boolean hasKeys =
@@ -223,7 +242,7 @@ final class IndexLoader {
         return true;
     }
 
-    /** Whether the slots are valid: after a crash, only in a file that was full and flushed. */
+    /** Whether all is linked: after a crash, only in a file that was full and flushed. */
     private boolean hasChains(Optional<IndexMark> mark, IndexSize size, int next) {
         if (mark.isEmpty()) {
             return true;
@@ -268,7 +287,14 @@ final class IndexLoader {
                 && last.getInt(IndexFile.HASH) >= 0
                 && begin >= Math.max(0, endBefore)
                 && begin <= end
-                && isStoreTime(begin, header.beginTimestamp());
+                && ((isOfThisLog && timesAgree(header, last))
+                        || isStoreTime(begin, header.beginTimestamp()));
+    }
+
+    /** Saves a read of the log for each old file. */
+    private static boolean timesAgree(IndexHeader header, ByteBuffer last) {
+        long seconds = (header.endTimestamp() - header.beginTimestamp()) / 1000;
+        return header.beginTimestamp() > 0 && seconds == last.getInt(IndexFile.SECONDS);
     }
 
     private boolean isStoreTime(long physicalOffset, long timestamp) {
@@ -287,7 +313,14 @@ final class IndexLoader {
         if (length < IndexSize.fileBytes(1, 2) || length > Integer.MAX_VALUE) {
             return Optional.empty();
         }
+        if (otherSize != null
+                && otherSize.fileBytes() == length
+                && IndexMark.read(bytes(file, otherSize.entryAt(0), IndexSize.ENTRY_BYTES))
+                        .isPresent()) {
+            return Optional.of(otherSize); // the search would read all slots
+        }
         Optional<IndexSize> found = byContent(file, length);
+        otherSize = found.orElse(otherSize);
         found.ifPresent(
                 size -> log.debug("index file has a different size than configured size={}", size));
         return found;

@@ -1,7 +1,11 @@
 package io.apogeemq.store.index;
 
 import io.apogeemq.store.commitlog.KeyHash;
+import io.apogeemq.store.file.StoreFile;
+import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.time.Timeline;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,11 +32,15 @@ public final class IndexSearch {
     /** Takes about half a second; only a key of millions of messages reaches it. */
     private static final int MAX_ENTRIES = 5_000_000;
 
+    private static final int SCANNED_AT_ONCE = 1024;
+
+    private final StoreFiles disk;
     private final List<IndexFile> files;
     private final Consumer<IndexFile> onDamage;
     private int looked;
 
-    IndexSearch(List<IndexFile> files, Consumer<IndexFile> onDamage) {
+    IndexSearch(StoreFiles disk, List<IndexFile> files, Consumer<IndexFile> onDamage) {
+        this.disk = disk;
         this.files = files;
         this.onDamage = onDamage;
     }
@@ -53,61 +61,100 @@ public final class IndexSearch {
         int hash = KeyHash.of(topic, key);
         for (int i = files.size() - 1; i >= 0; i--) {
             IndexFile file = files.get(i);
-            if (!file.isSearchable() || file.isEmpty() || !file.tryLease()) {
+            if (file.isEmpty()) {
                 continue;
             }
-            try {
-                // The times of a file with a step are out of order, or clamped to its first.
-                boolean hasStep =
-                        times.hasStepBetween(file.physicalOffset(1), file.endPhysicalOffset());
-                long begin = hasStep ? Long.MIN_VALUE : beginTimestamp;
-                long end = hasStep ? Long.MAX_VALUE : endTimestamp;
-                boolean mayHave =
-                        file.beginTimestamp() - MARGIN_MILLIS <= end
-                                && file.endTimestamp() + MARGIN_MILLIS >= begin;
-                if (mayHave && !walk(file, hash, begin, end, visitor)) {
-                    return;
-                }
-            } finally {
-                file.release();
+            // The times of a file with a step are out of order, or clamped to its first.
+            boolean hasStep =
+                    times.hasStepBetween(file.beginPhysicalOffset(), file.endPhysicalOffset());
+            long begin = hasStep ? Long.MIN_VALUE : beginTimestamp;
+            long end = hasStep ? Long.MAX_VALUE : endTimestamp;
+            boolean mayHave =
+                    file.beginTimestamp() - MARGIN_MILLIS <= end
+                            && file.endTimestamp() + MARGIN_MILLIS >= begin;
+            if (mayHave && !search(file, new Wanted(hash, begin, end, visitor))) {
+                return;
             }
         }
     }
 
-    private boolean walk(IndexFile file, int hash, long begin, long end, LongPredicate visitor) {
-        int entry = file.newest(hash);
-        while (entry != 0) {
-            int found = file.hash(entry);
-            if (!file.isSameChain(hash, found)) {
-                return damaged(file, entry);
+    private record Wanted(int hash, long begin, long end, LongPredicate visitor) {}
+
+    /** Returns whether to continue. Opens the file again, since an interrupt would close it. */
+    private boolean search(IndexFile file, Wanted wanted) {
+        try (StoreFile handle = disk.openToRead(file.path())) {
+            IndexChains.Head head = file.chains().head(handle, wanted.hash());
+            return scan(file, handle, head.linkedBelow(), wanted)
+                    && walk(file, handle, head.newest(), wanted);
+        } catch (DamagedIndex e) {
+            log.error("index file is damaged, rebuilding it from the log file={}", file.path(), e);
+            onDamage.accept(file);
+        } catch (IOException e) {
+            if (disk.exists(file.path())) { // else it has just expired
+                throw new UncheckedIOException(e);
             }
-            if (file.latest(entry) + MARGIN_MILLIS < begin) {
+        }
+        return true;
+    }
+
+    /** Goes through the entries that are in no chain yet. */
+    private boolean scan(IndexFile file, StoreFile handle, int from, Wanted wanted)
+            throws IOException {
+        int next = file.nextEntry();
+        IndexEntries.Cursor cursor =
+                file.entries().cursor(handle, Math.min(next - from, SCANNED_AT_ONCE));
+        for (int entry = next - 1; entry >= from; entry--) {
+            cursor.moveTo(entry);
+            if (cursor.hash() < 0 || cursor.seconds() < 0) {
+                throw new DamagedIndex(entry);
+            }
+            if (cursor.hash() == wanted.hash()
+                    && !isTooOld(file, cursor, wanted)
+                    && !offer(file, cursor, wanted)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean walk(IndexFile file, StoreFile handle, int newest, Wanted wanted)
+            throws IOException {
+        IndexEntries.Cursor cursor = file.entries().cursor(handle, IndexEntries.SMALL_BLOCK);
+        int entry = newest;
+        while (entry != 0) {
+            if (!file.isSameChain(wanted.hash(), cursor.moveTo(entry).hash())) {
+                throw new DamagedIndex(entry);
+            }
+            if (isTooOld(file, cursor, wanted)) {
                 return true;
             }
-            boolean isInTime = file.earliest(entry) - MARGIN_MILLIS <= end;
-            if (found == hash && isInTime && !visitor.test(file.physicalOffset(entry))) {
+            if (!offer(file, cursor, wanted)) {
                 return false;
             }
-            if (++looked >= MAX_ENTRIES) {
-                log.warn(
-                        "search stopped early, too many messages have this key entries={}", looked);
-                return false;
-            }
-            int older = file.older(entry);
+            int older = entry == 1 ? 0 : cursor.older();
             if (older < 0 || older >= entry) {
-                return damaged(file, entry);
+                throw new DamagedIndex(entry);
             }
             entry = older;
         }
         return true;
     }
 
-    private boolean damaged(IndexFile file, int entry) {
-        log.error(
-                "index file is damaged, rebuilding it from the log file={} entry={}",
-                file.path(),
-                entry);
-        onDamage.accept(file);
+    private static boolean isTooOld(IndexFile file, IndexEntries.Cursor entry, Wanted wanted) {
+        return file.earliest(entry) + 999 + MARGIN_MILLIS < wanted.begin();
+    }
+
+    private boolean offer(IndexFile file, IndexEntries.Cursor entry, Wanted wanted) {
+        boolean fits =
+                entry.hash() == wanted.hash()
+                        && file.earliest(entry) - MARGIN_MILLIS <= wanted.end();
+        if (fits && !wanted.visitor().test(entry.physicalOffset())) {
+            return false;
+        }
+        if (++looked >= MAX_ENTRIES) {
+            log.warn("search stopped early, too many messages have this key entries={}", looked);
+            return false;
+        }
         return true;
     }
 

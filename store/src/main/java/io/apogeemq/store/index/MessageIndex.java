@@ -7,6 +7,7 @@ import io.apogeemq.store.dispatch.DispatchRecord;
 import io.apogeemq.store.dispatch.LastStop;
 import io.apogeemq.store.dispatch.LogReplay;
 import io.apogeemq.store.dispatch.RecordRun;
+import io.apogeemq.store.file.ForceFailed;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +34,6 @@ import org.slf4j.LoggerFactory;
 public final class MessageIndex implements CatchUpTarget {
 
     private static final Logger log = LoggerFactory.getLogger(MessageIndex.class);
-    private static final int ENTRIES_RELINKED_PER_STEP = 100_000;
     private static final long FIRST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LONGEST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -108,14 +108,14 @@ public final class MessageIndex implements CatchUpTarget {
         }
         List<IndexFile> all = indexFiles.all();
         for (IndexFile file : all) {
-            if (!file.isEmpty() && file.beginPhysicalOffset() >= logEnd) {
+            if (file.isEmpty() ? all.size() > 1 : file.beginPhysicalOffset() >= logEnd) {
                 indexFiles.dropFrom(file);
                 break;
             }
         }
         current = newest().orElse(null);
         if (current != null) {
-            current.truncate(logEnd, logEnd);
+            current.truncate(logEnd);
         }
         completeBelow.set(logEnd);
         partOfRecord = PartOfRecord.NONE;
@@ -162,10 +162,6 @@ public final class MessageIndex implements CatchUpTarget {
             return true;
         } catch (IOException e) {
             fallBehind(e.toString(), e);
-        } catch (InternalError e) {
-            // thrown when a mapped page can't be read
-            distrust(current);
-            fallBehind("a page of an index file can't be read or written", e);
         }
         return false;
     }
@@ -250,20 +246,14 @@ public final class MessageIndex implements CatchUpTarget {
             if (distrusted != null) {
                 drop(distrusted);
             }
-            if (current != null && current.needsRelink()) {
-                if (!current.relink(ENTRIES_RELINKED_PER_STEP)) {
-                    log.error(
-                            "index file is damaged, rebuilding it from the log file={}",
-                            current.path());
-                    drop(current);
-                }
-                return NOT_YET;
-            }
+            partOfRecord = PartOfRecord.atEndOf(indexFiles.all(), completeBelow.getPlain());
         } catch (IOException e) {
+            if (e instanceof DamagedIndex) {
+                distrust(current);
+            }
             fallBehind(e.toString(), e);
             return retryNanos;
         }
-        partOfRecord = PartOfRecord.atEndOf(indexFiles.all(), completeBelow.getPlain());
         return READY;
     }
 
@@ -271,10 +261,10 @@ public final class MessageIndex implements CatchUpTarget {
         onDamage.run();
         behind = true;
         indexFiles.dropFrom(file);
-        distrusted = null;
         current = newest().orElse(null);
         long end = current == null ? 0 : Math.max(0, current.endPhysicalOffset());
         completeBelow.set(Math.min(completeBelow.getPlain(), end));
+        distrusted = null; // last, or a checkpoint could save the old progress
     }
 
     @Override
@@ -291,11 +281,6 @@ public final class MessageIndex implements CatchUpTarget {
         behind = false; // last, so that stats never show trouble without a lag
     }
 
-    /** Number of entries to relink before records can be accepted. */
-    public int entriesToRelink() {
-        return current != null && current.needsRelink() ? current.nextEntry() : 0;
-    }
-
     // ---- durability
 
     @Override
@@ -309,20 +294,24 @@ public final class MessageIndex implements CatchUpTarget {
     }
 
     private long force(boolean whole) throws IOException {
-        // Read first: entries of all records below have been added.
-        long below = completeBelow.getAcquire();
-        List<IndexFile> all = indexFiles.all();
-        for (int i = 0; i < all.size(); i++) {
-            if (distrusted != null) {
-                throw new IOException("index file '" + distrusted.path() + "' is damaged");
+        List<IndexFile> all;
+        long below;
+        do { // until these files have the entries of all records below
+            all = indexFiles.all();
+            IndexFile damaged = distrusted;
+            if (damaged != null) {
+                throw new IOException("index file '" + damaged.path() + "' is damaged");
             }
+            below = completeBelow.getAcquire();
+        } while (!all.equals(indexFiles.all()));
+        for (int i = 0; i < all.size(); i++) {
             IndexFile file = all.get(i);
-            if (!file.isSealed() && file.tryLease()) {
+            if (file.tryLease()) {
                 try {
-                    boolean isLast = i == all.size() - 1;
-                    file.force(files, isLast ? below : file.endPhysicalOffset(), whole);
-                } catch (IOException e) {
-                    // The content on disk is unknown after a failed flush: rebuild the file.
+                    long following = i + 1 < all.size() ? all.get(i + 1).beginPhysicalOffset() : -1;
+                    file.force(files, following < 0 ? below : following, whole);
+                } catch (ForceFailed | DamagedIndex e) {
+                    // The content on disk is unknown: rebuild the file.
                     distrust(file);
                     failures.increment();
                     throw e;
@@ -349,7 +338,7 @@ public final class MessageIndex implements CatchUpTarget {
 
     /** Starts a search of the current index. */
     public IndexSearch search() {
-        return new IndexSearch(indexFiles.all(), this::distrust);
+        return new IndexSearch(files, indexFiles.all(), this::distrust);
     }
 
     /** @param visibleBelow end of the visible log */

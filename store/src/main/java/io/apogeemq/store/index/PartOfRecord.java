@@ -1,5 +1,6 @@
 package io.apogeemq.store.index;
 
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
@@ -24,11 +25,11 @@ final class PartOfRecord {
     }
 
     /** Finds the entries of the record at an offset; they may be in two files. */
-    static PartOfRecord atEndOf(List<IndexFile> files, long physicalOffset) {
+    static PartOfRecord atEndOf(List<IndexFile> files, long physicalOffset) throws IOException {
         int[] hashes = {};
         for (int i = files.size() - 1; i >= 0; i--) {
             IndexFile file = files.get(i);
-            int[] more = IndexFile.hashesAtEnd(file, physicalOffset);
+            int[] more = file.hashesAtEnd(physicalOffset);
             int had = hashes.length;
             hashes = Arrays.copyOf(hashes, had + more.length);
             System.arraycopy(more, 0, hashes, had, more.length);

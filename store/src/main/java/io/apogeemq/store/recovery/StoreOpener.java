@@ -10,7 +10,6 @@ import io.apogeemq.store.commitlog.QueueOffsets;
 import io.apogeemq.store.commitlog.RecordProbe;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
-import io.apogeemq.store.dispatch.CatchUpTarget;
 import io.apogeemq.store.dispatch.DerivedStore;
 import io.apogeemq.store.dispatch.DispatchTarget;
 import io.apogeemq.store.dispatch.Dispatcher;
@@ -73,9 +72,6 @@ public final class StoreOpener {
 
     /** Maximum size of the log replayed for the index alone before the store opens. */
     private static final long INDEXED_AT_OPEN_BYTES = 64 << 20;
-
-    /** Maximum number of index entries relinked before the store opens: about 30 ms. */
-    private static final int RELINKED_AT_OPEN = 1_000_000;
 
     /** An entry of a light queue is a few times smaller than a small record. */
     private static final int LIGHT_FILES_PER_LOG_FILE = 4;
@@ -514,11 +510,7 @@ public final class StoreOpener {
                         replay,
                         () -> before.damage().rebuilt(layout.indexDir(), clock.millis()));
         long indexFrom = index.load(before.lastStop());
-        if (queuesFrom - indexFrom <= INDEXED_AT_OPEN_BYTES
-                && index.entriesToRelink() <= RELINKED_AT_OPEN) {
-            while (index.prepare() == CatchUpTarget.NOT_YET) {
-                // one bounded step at a time
-            }
+        if (queuesFrom - indexFrom <= INDEXED_AT_OPEN_BYTES) {
             index.follow();
         }
         return Optional.of(index);

@@ -1,10 +1,10 @@
 package io.apogeemq.store.replica;
 
-import io.apogeemq.store.file.FileMap;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * How much of this log a synchronous master is known to have confirmed. The file has one big-endian
  * int64, a physical offset.
  *
- * <p>It is mapped, so an update needs no system call and survives a kill. A power cut leaves what
+ * <p>Each update is written at once, so it survives a kill. A power cut leaves what
  * the operating system wrote back last: the value may be too low, never too high.
  *
  * <p>Threads: any; guarded by {@code lock}.
@@ -25,7 +25,9 @@ public final class ConfirmedFile implements AutoCloseable {
     private final StoreFiles files;
     private final Path path;
     private final ReentrantLock lock = new ReentrantLock();
-    private FileMap map; // null: the offset is only in memory
+    private final ByteBuffer bytes = ByteBuffer.allocateDirect(Long.BYTES);
+    private StoreFile file; // null: the offset is only in memory
+    private boolean isFailing;
     private boolean isClosed;
     private volatile long offset; // written under lock
 
@@ -36,13 +38,14 @@ public final class ConfirmedFile implements AutoCloseable {
         long found = read(files, path);
         this.offset = Math.max(0, Math.min(found, logEnd));
         if (found > 0) {
-            // Also if it is unchanged: a lowered offset may not have reached the disk before a
-            // kill.
-            try (StoreFile file = files.open(path)) {
-                map = file.map(Long.BYTES);
+            try (StoreFile old = files.open(path)) {
+                if (offset != found) {
+                    old.write(bytes.putLong(0, offset), 0);
+                }
+                // An offset that an earlier start lowered may not have reached the disk either.
+                old.force();
             }
-            map.buffer().putLong(0, offset);
-            map.force(0, Long.BYTES);
+            file = files.open(path);
         }
     }
 
@@ -65,12 +68,10 @@ public final class ConfirmedFile implements AutoCloseable {
     public void create() {
         lock.lock();
         try {
-            if (map == null && !isClosed) {
+            if (file == null && !isClosed) {
                 files.writeForced(path, ByteBuffer.allocate(Long.BYTES).putLong(offset).array());
                 files.forceDirectory(path.getParent());
-                try (StoreFile file = files.open(path)) {
-                    map = file.map(Long.BYTES);
-                }
+                file = files.open(path);
             }
         } catch (IOException e) {
             log.warn("the confirmed offset can't be saved, check the disk file={}", path, e);
@@ -79,14 +80,14 @@ public final class ConfirmedFile implements AutoCloseable {
         }
     }
 
-    /** Notes an offset within this log. Hot: one write to memory for each report of a slave. */
+    /** Notes an offset within this log. Hot: one write to the page cache if it is higher. */
     public void advance(long confirmed) {
         if (confirmed > offset) {
             lock.lock();
             try {
-                offset = Math.max(offset, confirmed);
-                if (map != null) {
-                    map.buffer().putLong(0, offset);
+                if (confirmed > offset) {
+                    offset = confirmed;
+                    save();
                 }
             } finally {
                 lock.unlock();
@@ -94,24 +95,56 @@ public final class ConfirmedFile implements AutoCloseable {
         }
     }
 
+    private void save() {
+        boolean isInterrupted = Thread.interrupted();
+        try {
+            while (file != null && !tryWrite()) {
+                isInterrupted |= Thread.interrupted();
+                file.close();
+                file = files.open(path);
+            }
+            isFailing = false;
+        } catch (IOException e) {
+            if (!isFailing) {
+                log.warn("the confirmed offset can't be saved, check the disk file={}", path, e);
+            }
+            isFailing = true;
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Returns false if an interrupt has closed the file. */
+    private boolean tryWrite() throws IOException {
+        try {
+            file.write(bytes.clear().putLong(0, offset), 0);
+            return true;
+        } catch (ClosedChannelException e) {
+            return false;
+        }
+    }
+
     @Override
     public void close() {
-        FileMap last;
+        StoreFile last;
         lock.lock();
         try {
+            if (isFailing) {
+                save();
+            }
             isClosed = true;
-            last = map;
-            map = null;
+            last = file;
+            file = null;
         } finally {
             lock.unlock();
         }
         if (last != null) {
-            try {
-                last.force(0, Long.BYTES);
+            try (last) {
+                last.force();
             } catch (IOException e) {
                 log.warn("the confirmed offset can't be flushed, check the disk file={}", path, e);
-            } finally {
-                last.unmap();
             }
         }
     }
