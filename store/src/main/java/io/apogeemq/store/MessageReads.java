@@ -146,10 +146,15 @@ public interface MessageReads {
      */
     long physicalOffset(String topic, int queueId, long queueOffset);
 
-    /** Whether a read at this offset probably blocks on the disk. */
+    /** Whether an offset is further from the end of the log than the page cache is likely to hold. */
     boolean isCold(long physicalOffset);
 
-    /** Whether a read probably blocks on the disk; does not touch the log. */
+    /** Whether reading the record at this offset may wait for the disk. This call does not. */
+    default boolean mayWaitForDisk(long physicalOffset) {
+        return isCold(physicalOffset);
+    }
+
+    /** The same for a read of a queue. It costs as much as reading from memory. */
     boolean mayBeCold(ReadRequest request);
 
     /** Whether queues may have messages that the next master lacks: until a limit covers them. */

@@ -243,6 +243,11 @@ public final class MessageStore
         return parts.reader.loadBlock(physicalOffset);
     }
 
+    /** The same for every page of a slice of the log, before it is touched. */
+    public void load(MappedSlice slice) {
+        parts.reader.load(slice);
+    }
+
     /** The log as bytes, to send to a replica or to receive from a master. */
     public ReplicaLog replicaLog() {
         return parts.replicaLog;
@@ -571,8 +576,12 @@ public final class MessageStore
 
     @Override
     public boolean mayBeCold(ReadRequest request) {
-        return queues().mayBeCold(
-                        parts.queueReads.find(request.topic(), request.queueId()), request);
+        return queues().mayBeCold(request);
+    }
+
+    @Override
+    public boolean mayWaitForDisk(long physicalOffset) {
+        return parts.reader.mayWaitForDisk(physicalOffset);
     }
 
     /** The messages from one queue offset to another whose tag a filter accepts. May block on the disk. */

@@ -87,7 +87,7 @@ final class QueueReads {
         long next = queueOffset;
         while (true) {
             var request = ReadRequest.one(topic, queueId, next);
-            QueueRead read = find(topic, queueId).read(request);
+            QueueRead read = find(topic, queueId).read(request, true);
             reader.reportIfLost(request, read);
             if (read instanceof ReadResult.Found found) {
                 try (found) {

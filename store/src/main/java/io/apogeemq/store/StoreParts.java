@@ -211,9 +211,8 @@ final class StoreParts {
                         commitLog,
                         opened.queues(),
                         pipeline.visibility,
-                        new ColdRead(config.hotBytes()),
+                        new ColdRead(config.hotBytes(), commitLog::writtenOffset, clock),
                         opened.timeSteps(),
-                        opened.end(),
                         opened.checkpoint()::checksumsFrom,
                         clock);
         this.queueReads =

@@ -10,7 +10,6 @@ import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.read.ArchivedQueues;
 import io.apogeemq.store.read.ArchivedQueues.Matches;
 import io.apogeemq.store.read.EntryFilter;
-import io.apogeemq.store.read.LogQueue;
 import io.apogeemq.store.read.MessageReader;
 import io.apogeemq.store.read.QueueRead;
 import io.apogeemq.store.read.QueueRead.Later;
@@ -73,11 +72,7 @@ public final class WholeQueues {
      * @param mayBlock whether this thread may wait for the disk
      */
     public QueueRead read(ReadRequest request, boolean mayBlock) {
-        LogQueue queue = log.find(request.topic(), request.queueId());
-        if (!mayBlock && mayBeCold(queue, request)) {
-            return Later.ON_DISK;
-        }
-        QueueRead ofLog = queue.read(request);
+        QueueRead ofLog = log.find(request.topic(), request.queueId()).read(request, mayBlock);
         QueueRead read =
                 hasArchived(request.topic(), request.queueId())
                         ? withArchive(request, ofLog)
@@ -137,9 +132,12 @@ public final class WholeQueues {
         return archive().filter(ArchivedQueues::isConfigured).isPresent();
     }
 
-    boolean mayBeCold(LogQueue queue, ReadRequest request) {
-        return queue.mayBeCold(request)
-                && !isArchived(request.topic(), request.queueId(), request.queueOffset());
+    boolean mayBeCold(ReadRequest request) {
+        QueueRead read = log.find(request.topic(), request.queueId()).read(request, false);
+        if (read instanceof ReadResult.Found found) {
+            found.close();
+        }
+        return Later.ON_DISK.equals(read);
     }
 
     private QueueRead withArchive(ReadRequest request, QueueRead ofLog) {

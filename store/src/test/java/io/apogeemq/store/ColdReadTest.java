@@ -1,141 +1,238 @@
 package io.apogeemq.store;
 
-import static io.apogeemq.store.StoreFixture.append;
-import static io.apogeemq.store.StoreFixture.awaitDispatched;
-import static io.apogeemq.store.StoreFixture.config;
-import static io.apogeemq.store.StoreFixture.open;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.common.message.SysFlag;
+import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.append.LightTargets;
+import io.apogeemq.store.crash.DiskMeter;
+import io.apogeemq.store.crash.DiskMeter.Work;
+import io.apogeemq.store.crash.ManualLoops;
+import io.apogeemq.store.crash.SimulatedDisk;
+import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.read.EntryFilter;
 import io.apogeemq.store.read.PropertyFilter;
+import io.apogeemq.store.read.QueueRead;
+import io.apogeemq.store.read.QueueRead.Later;
 import io.apogeemq.store.read.ReadRequest;
-import io.apogeemq.store.read.ReadResult;
+import io.apogeemq.store.read.ReadResult.Found;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which reads are taken for such that wait for the disk. */
+/** Reads of what has left the page cache: no io thread waits for it, and no damage gets through. */
 class ColdReadTest {
-    private static final int BYTES = 300; // of a record, at least
-    private static final int NEAR = 4096;
-    private static final int MESSAGES = 3 * NEAR;
+    private static final Path LOG = Path.of("/store/commitlog/00000000000000000000");
+    private static final int PER_READ = 32;
+    private static final EntryFilter BY_PROPERTIES =
+            new EntryFilter() {
+                @Override
+                public boolean accepts(long tagsCode) {
+                    return true;
+                }
 
-    @TempDir Path root;
+                @Override
+                public boolean readsProperties() {
+                    return true;
+                }
 
-    @Test
-    void nothingIsColdWhileTheLogFitsIntoMemory() {
-        try (MessageStore store = open(config(root))) {
-            fill(store, "a");
+                @Override
+                public PropertyFilter propertyFilter() {
+                    return (properties, length) -> true;
+                }
+            };
 
-            assertFalse(store.mayBeCold(from("a", 0)));
+    enum Kind {
+        PLAIN,
+        BATCH,
+        FILTERED,
+        PACKED,
+        LIGHT
+    }
+
+    private final ManualClock clock = new ManualClock();
+    private final ManualLoops loops = new ManualLoops(clock);
+    private final SimulatedDisk disk = new SimulatedDisk(1);
+    private MessageStore store = open();
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void deliversNoDamagedRecordHoweverNewItIs(Kind kind) {
+        fill(kind, PER_READ, 3000);
+        long damaged = offsetOf(kind, 5);
+        disk.damage(LOG, damaged + 100, new byte[] {'y'});
+
+        assertEquals(5, endOf(readOnAnyThread(kind, 0)));
+        var lost = assertInstanceOf(QueueRead.Lost.class, readOnAnyThread(kind, 5));
+        assertEquals(damaged, lost.physicalOffset());
+        assertEquals(PER_READ, endOf(readOnAnyThread(kind, 6)));
+        assertTrue(store.message(damaged).isEmpty());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theEndOfAQuietLogAgesToo(Kind kind) {
+        fill(kind, PER_READ, 100);
+        assertEquals(PER_READ, endOf(readOnAnyThread(kind, 0)));
+        age();
+
+        assertEquals(Later.ON_DISK, readOnIoThread(kind, 0));
+        assertEquals(PER_READ, endOf(readOnAnyThread(kind, 0)));
+        assertEquals(PER_READ, endOf(readOnIoThread(kind, 0)), "it is cached again");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void noticesOneMissingPage(Kind kind) throws IOException {
+        fill(kind, PER_READ, 9000);
+        long missing = offsetOf(kind, 9) / DiskMeter.PAGE_BYTES + 1;
+        age();
+        loadLogWithout(missing);
+
+        assertEquals(Later.ON_DISK, readOnIoThread(kind, 0));
+        assertEquals(PER_READ, endOf(readOnAnyThread(kind, 0)));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void ioThreadsMissNoPageOfABacklogAfterAStart(Kind kind) {
+        int messages = 20 * PER_READ;
+        fill(kind, messages, 100);
+        reopenWithEmptyCache();
+
+        for (long at = 0; at < messages; at += PER_READ) {
+            assertEquals(at + PER_READ, endOf(readOnAnyThread(kind, at)));
         }
     }
 
-    @Test
-    void aReaderFarBehindGoesOnHotAsSoonAsItHasReachedTheNewerPart() {
-        long hot = (long) MESSAGES * BYTES * 3 / 2;
-        try (MessageStore store = open(config(root).toBuilder().hotBytes(hot).build())) {
-            fill(store, "old");
-            fill(store, "new"); // all of it is in the hot part
+    @ParameterizedTest
+    @EnumSource(names = {"PLAIN", "PACKED"})
+    void aCachedBacklogIsHandedOverOnlyToLoadItsQueue(Kind kind) throws IOException {
+        int messages = 400 * PER_READ;
+        fill(kind, messages, 1);
+        reopenWithEmptyCache();
+        loadLogWithout(-1);
 
-            assertTrue(store.mayBeCold(from("old", 0)));
-            assertTrue(store.mayBeCold(from("new", 0)), "nobody has read there yet");
-            assertFalse(store.mayBeCold(from("new", MESSAGES - NEAR)), "near the end");
-            assertEquals(32, read(store, "old", 0));
-            assertEquals(32, read(store, "new", 0));
+        int handedOver = 0;
+        for (long at = 0; at < messages; at += PER_READ) {
+            QueueRead read = readOnIoThread(kind, at);
+            if (Later.ON_DISK.equals(read)) {
+                handedOver++;
+                read = store.queues().read(request(kind, at), true);
+            }
+            assertEquals(at + PER_READ, endOf(read));
+            assertEquals(0, disk.meter().count(Work.BYTES_READ, "commitlog"));
+        }
+        assertTrue(handedOver <= 3, handedOver + " reads");
+    }
 
-            assertTrue(store.mayBeCold(from("old", 32)));
-            assertFalse(store.mayBeCold(from("new", 32)));
-            assertTrue(store.mayBeCold(from("new", 33)), "nobody has read up to there");
+    private MessageStore open() {
+        StoreConfig config =
+                StoreFixture.config(Path.of("/store")).toBuilder()
+                        .sizes(2 << 20, 100_000, 512 << 10)
+                        .build();
+        return MessageStore.open(config, ArrivalListener.NONE, clock, disk, loops).start();
+    }
+
+    private void reopenWithEmptyCache() {
+        store.close();
+        store = open();
+        disk.emptyCache();
+    }
+
+    private void age() {
+        clock.advance(Duration.ofSeconds(5));
+        disk.emptyCache();
+    }
+
+    private void loadLogWithout(long missingPage) throws IOException {
+        try (StoreFile file = disk.open(LOG)) {
+            for (long page = 0; page * DiskMeter.PAGE_BYTES < file.length(); page++) {
+                if (page != missingPage) {
+                    file.read(ByteBuffer.allocate(1), page * DiskMeter.PAGE_BYTES);
+                }
+            }
         }
     }
 
-    @Test
-    void oldMessagesAreColdAlsoNearTheEndOfTheirQueue() {
-        try (MessageStore store = open(config(root).toBuilder().hotBytes(10_000).build())) {
-            append(store, "slow", 0, "old");
-            append(store, "busy", 0, "x".repeat(10_000));
-            append(store, "slow", 0, "new");
-            awaitDispatched(store);
-
-            assertTrue(store.mayBeCold(from("slow", 0)));
-            assertFalse(store.mayBeCold(from("slow", 1)));
-            assertFalse(store.mayBeCold(from("slow", 2)), "nothing there to read");
+    private void fill(Kind kind, int messages, int bodyBytes) {
+        String body = "x".repeat(bodyBytes);
+        for (int i = 0; i < messages; i += kind == Kind.BATCH ? PER_READ : 1) {
+            var message =
+                    StoreFixture.message(
+                            "t", 0, kind == Kind.PACKED ? SysFlag.IN_PACKED_TOPIC : 0, body, "");
+            switch (kind) {
+                case BATCH ->
+                        store.appendBatch(
+                                StoreFixture.batch("t", 0, Collections.nCopies(PER_READ, body)));
+                case LIGHT ->
+                        store.lightQueues()
+                                .stage(
+                                        message,
+                                        new LightTargets(List.of(nameOf(kind)), Set.of(), 1),
+                                        new AppendReceipt());
+                default -> store.append(message);
+            }
+        }
+        store.publish();
+        SplittableRandom random = new SplittableRandom(1);
+        while (store.dispatched().value() < store.offsets().max()) {
+            clock.advanceMillis(1);
+            loops.takeTurns(random);
         }
     }
 
-    @Test
-    void aReadThatFindsNothingItWantsCountsToo() {
-        long hot = (long) MESSAGES * BYTES * 3 / 2;
-        try (MessageStore store = open(config(root).toBuilder().hotBytes(hot).build())) {
-            fill(store, "old");
-            fill(store, "new");
-            ReadRequest request = new ReadRequest("new", 0, 0, 32, 1 << 20, tagsCode -> false);
-
-            var nothing = assertInstanceOf(ReadResult.NoMatchUntil.class, store.read(request));
-
-            assertFalse(store.mayBeCold(from("new", nothing.nextOffset())));
-        }
+    private long offsetOf(Kind kind, long queueOffset) {
+        return store.physicalOffset(nameOf(kind), 0, queueOffset);
     }
 
-    /** It may pass hundreds of records that are far apart, so being near the end is not enough. */
-    @Test
-    void aReadThatLooksAtPropertiesIsHotOnlyWhereAnotherEndedInTheNewerPart() {
-        long hot = (long) MESSAGES * BYTES * 3 / 2;
-        try (MessageStore store = open(config(root).toBuilder().hotBytes(hot).build())) {
-            fill(store, "old");
-            fill(store, "new");
-
-            assertTrue(store.mayBeCold(byProperties(MESSAGES - NEAR)));
-            assertFalse(store.mayBeCold(byProperties(MESSAGES)), "nothing there to read");
-
-            var nothing =
-                    assertInstanceOf(ReadResult.NoMatchUntil.class, store.read(byProperties(0)));
-
-            assertFalse(store.mayBeCold(byProperties(nothing.nextOffset())));
-        }
+    private QueueRead readOnIoThread(Kind kind, long from) {
+        disk.meter().start();
+        QueueRead read = store.queues().read(request(kind, from), false);
+        assertEquals(0, disk.meter().count(Work.PAGES_MISSED, any -> true));
+        assertEquals(0, disk.meter().count(Work.MAPS_FAULTED, any -> true));
+        return read;
     }
 
-    private static ReadRequest byProperties(long queueOffset) {
-        EntryFilter filter =
-                new EntryFilter() {
-                    @Override
-                    public boolean accepts(long tagsCode) {
-                        return true;
-                    }
-
-                    @Override
-                    public boolean readsProperties() {
-                        return true;
-                    }
-
-                    @Override
-                    public PropertyFilter propertyFilter() {
-                        return (properties, length) -> false;
-                    }
-                };
-        return new ReadRequest("new", 0, queueOffset, 32, 1 << 20, filter);
+    private QueueRead readOnAnyThread(Kind kind, long from) {
+        QueueRead read = readOnIoThread(kind, from);
+        return Later.ON_DISK.equals(read) ? store.queues().read(request(kind, from), true) : read;
     }
 
-    private static void fill(MessageStore store, String topic) {
-        String body = "x".repeat(BYTES - 91);
-        for (int i = 0; i < MESSAGES; i++) {
-            append(store, topic, 0, body);
-        }
-        awaitDispatched(store);
-    }
-
-    private static long read(MessageStore store, String topic, long queueOffset) {
-        var result = store.read(from(topic, queueOffset));
-        try (ReadResult.Found found = assertInstanceOf(ReadResult.Found.class, result)) {
+    private static long endOf(QueueRead read) {
+        try (Found found = assertInstanceOf(Found.class, read)) {
             return found.nextOffset();
         }
     }
 
-    private static ReadRequest from(String topic, long queueOffset) {
-        return new ReadRequest(topic, 0, queueOffset, 32, 1 << 20, EntryFilter.ALL);
+    private static ReadRequest request(Kind kind, long from) {
+        return new ReadRequest(
+                nameOf(kind),
+                0,
+                from,
+                PER_READ,
+                1 << 20,
+                kind == Kind.FILTERED ? BY_PROPERTIES : EntryFilter.ALL);
+    }
+
+    private static String nameOf(Kind kind) {
+        return kind == Kind.LIGHT ? "%LMQ%a" : "t";
     }
 }

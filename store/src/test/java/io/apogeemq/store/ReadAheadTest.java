@@ -98,33 +98,59 @@ class ReadAheadTest {
     }
 
     @Test
-    void expectsNewerMessagesToBeEvictedByWhatItLoads() {
-        try (MessageStore store = filled(4 * MIB)) {
-            assertFalse(store.mayBeCold(from(ROUNDS - 1)));
+    void loadsBlocksWhereverTheLogHasLeftTheCache() {
+        filled(64 * MIB).close();
+        try (MessageStore store = open(64 * MIB)) {
+            cache.evictAll();
+            assertTrue(store.mayBeCold(from(0)));
 
-            readOnce(store, 0);
-            append(store, "dense", 0, "since then");
-            awaitDispatched(store);
+            assertEquals(numbers(ROUNDS), bodies(store, "dense", 0, 0));
 
-            assertTrue(store.mayBeCold(from(ROUNDS - 1)));
-            assertFalse(store.mayBeCold(from(ROUNDS)));
-            assertFalse(
-                    store.isCold(store.physicalOffset("dense", 0, ROUNDS - 1)),
-                    "where new groups begin does not depend on other groups");
+            assertTrue(cache.jumps < 10, () -> cache.jumps + " jumps");
+            assertEquals(
+                    0,
+                    store.recentStart("dense", 0),
+                    "where new groups begin does not depend on the cache");
         }
     }
 
     @Test
-    void noticesThatThePageCacheDidNotSurviveARestart() {
+    void asksTheKernelOnceForEachReadOfACachedBacklog() {
         filled(64 * MIB).close();
         try (MessageStore store = open(64 * MIB)) {
-            cache.evictAll();
-            assertFalse(store.mayBeCold(from(0)));
+            cache.pages.set(0, 12 * MIB / PAGE);
+            cache.resetCounts();
 
             readOnce(store, 0);
 
-            assertTrue(cache.pages.cardinality() <= 2 * 32, "an io thread loads no block");
-            assertTrue(store.mayBeCold(from(32)));
+            assertEquals(1, cache.askedRanges);
+            assertEquals(0, cache.copiedBytes);
+        }
+    }
+
+    @Test
+    void knowsWhetherAllOfASingleRecordIsCached() {
+        filled(64 * MIB).close();
+        try (MessageStore store = open(64 * MIB)) {
+            long record = store.physicalOffset("other", 0, 50);
+            assertFalse(store.mayWaitForDisk(record));
+
+            cache.pages.clear((int) (record / PAGE) + 3);
+
+            assertTrue(store.mayWaitForDisk(record));
+        }
+    }
+
+    @Test
+    void loadsEveryPageOfASliceForABackupOrASlave() {
+        try (MessageStore store = filled(1);
+                var slice = store.replicaLog().slice(0, MIB).orElseThrow()) {
+            cache.pages.set(0, MIB / PAGE);
+            cache.pages.clear(100);
+
+            store.load(slice);
+
+            assertTrue(cache.pages.get(100));
         }
     }
 
@@ -183,6 +209,7 @@ class ReadAheadTest {
         int failedReads;
         int jumps; // pages fetched from the disk that do not follow a cached one
         long copiedBytes;
+        int askedRanges;
 
         PageCache() {
             super(StoreFiles.onDisk());
@@ -196,6 +223,7 @@ class ReadAheadTest {
         void resetCounts() {
             jumps = 0;
             copiedBytes = 0;
+            askedRanges = 0;
         }
 
         @Override
@@ -252,6 +280,12 @@ class ReadAheadTest {
                     @Override
                     public boolean isCached(int position) {
                         return pages.get(position / PAGE);
+                    }
+
+                    @Override
+                    public boolean isCached(int from, int to) {
+                        askedRanges++;
+                        return FileMap.super.isCached(from, to);
                     }
 
                     @Override

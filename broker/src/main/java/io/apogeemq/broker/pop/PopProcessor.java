@@ -249,17 +249,7 @@ final class PopProcessor implements RequestProcessor {
 
         private void deliver(PoppedRecords records, long rest, boolean mayBlock) {
             if (records.isCold(store)) {
-                if (!mayBlock) {
-                    Reads.continueOn(
-                            coldRead,
-                            reply(),
-                            ask,
-                            () -> deliver(records, rest, true),
-                            records::takeBack);
-                    return;
-                }
                 stats.readCold();
-                records.touchPages();
             }
             if (ask.isOrderly() || ask.isByKey()) {
                 keeper.record(

@@ -98,10 +98,6 @@ final class PoppedRecords {
         return false;
     }
 
-    void touchPages() {
-        runs.forEach(run -> LeasedRecords.touchPages(run.slices));
-    }
-
     /** Hot. */
     void noteAsFetched(DeliveryNotes notes, String group, Reply client) {
         for (int i = 0; i < runs.size(); i++) {

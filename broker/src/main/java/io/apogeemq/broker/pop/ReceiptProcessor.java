@@ -168,7 +168,7 @@ final class ReceiptProcessor {
                     ResponseCode.SYSTEM_BUSY,
                     "the other replicas have not confirmed this broker's log yet, try again later");
         }
-        Reads.continueOn(coldRead, reply, "of a lease", again, () -> {});
+        Reads.continueOn(coldRead, reply, "of a lease", again);
     }
 
     /** Everything is checked before anything is acknowledged. */

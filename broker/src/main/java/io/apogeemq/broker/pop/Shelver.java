@@ -181,7 +181,7 @@ final class Shelver {
         byte[] content = page.content();
         long at = page.physicalOffset();
         if (content.length == 0 && at != ShelfPage.UNWRITTEN && at < store.offsets().max()) {
-            if (at >= store.confirmed().value() || (!mayBlock && store.isCold(at))) {
+            if (at >= store.confirmed().value() || (!mayBlock && store.mayWaitForDisk(at))) {
                 return false;
             }
             content = journal.deposited(at, TABLE, key(queue, page)).orElse(content);

@@ -226,8 +226,7 @@ final class Switchover {
                                 core.host().coldRead(),
                                 reply,
                                 "of leases",
-                                () -> handOver(queue, reply),
-                                () -> {});
+                                () -> handOver(queue, reply));
                     } else {
                         reply.send(Start.at(committed));
                     }

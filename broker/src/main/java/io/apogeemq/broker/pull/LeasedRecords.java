@@ -7,7 +7,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledUnsafeDirectByteBuf;
 import io.netty.util.internal.PlatformDependent;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -17,7 +16,6 @@ import java.util.List;
  * <p>Threads: like any buffer; released on the io thread.
  */
 public final class LeasedRecords {
-    private static final int PAGE_BYTES = 4096;
 
     /** Up to this average size, copying a slice costs less than wrapping it and passing it to the kernel. */
     private static final int SMALL_SLICE_BYTES = 2 * 1024;
@@ -56,17 +54,6 @@ public final class LeasedRecords {
             slices.forEach(MappedSlice::close);
         }
         return Unpooled.wrappedBuffer(copy);
-    }
-
-    /** Loads the pages, so that the io thread does not block when it passes them to the socket. */
-    @SuppressWarnings("ReturnValueIgnored") // touching the page is the point
-    public static void touchPages(List<MappedSlice> slices) {
-        for (MappedSlice slice : slices) {
-            ByteBuffer bytes = slice.buffer();
-            for (int at = 0; at < slice.length(); at += PAGE_BYTES) {
-                bytes.get(at);
-            }
-        }
     }
 
     /** The usual case: contiguous records. */

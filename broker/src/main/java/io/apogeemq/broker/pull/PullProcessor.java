@@ -209,10 +209,6 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         }
     }
 
-    private void onColdReadThread(Pull pull, Runnable work, Runnable ifNotDone) {
-        Reads.continueOn(coldRead, pull.reply(), pull.read(), work, ifNotDone);
-    }
-
     private QueueRead readStore(Pull pull, boolean mayBlock) {
         ReadRequest read = pull.visible();
         Connection reader = pull.reply().connection();
@@ -265,7 +261,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
             if (mayBlock || (mayHaveChanged && !pull.reply().rights().user().isEmpty())) {
                 deliverIfStillAllowed(pull, found, mayBlock);
             } else if (!withholds(pull, found)) {
-                answer(pull, found, mayBlock);
+                deliver(pull, found);
             }
         } else if (isSlave && (mayBeArchived(pull, result) || mayBeFetched(result))) {
             putOff(pull); // only the master may tell a consumer to skip
@@ -305,7 +301,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         if (readmittedOrNull(pull) == null) {
             found.close();
         } else if (!withholds(pull, found)) {
-            answer(pull, found, mayBlock);
+            deliver(pull, found);
         }
     }
 
@@ -370,28 +366,21 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
                 && pull.header().suspendTimeoutMillis() > 0;
     }
 
-    private void answer(Pull pull, ReadResult.Found found, boolean mayBlock) {
+    private void deliver(Pull pull, ReadResult.Found found) {
         PullMessageRequestHeader header = pull.header();
         offsets.recordPull(
                 header.consumerGroup(), header.topic(), header.queueId(), found.nextOffset());
         stats.delivered(header.consumerGroup(), header.topic(), found.messages(), found.bytes());
         if (!store.isCold(found.slices().get(0).physicalOffset())) {
             send(pull, found, PullReply.MASTER);
-        } else if (mayBlock) {
-            answerCold(pull, found);
         } else {
-            onColdReadThread(pull, () -> answerCold(pull, found), found::close);
+            answerCold(pull, found);
         }
     }
 
     /** Old messages come from the disk here, so a slave may as well read them from its own. */
     private void answerCold(Pull pull, ReadResult.Found found) {
         stats.readCold();
-        LeasedRecords.touchPages(found.slices());
-        if (readmittedOrNull(pull) == null) {
-            found.close();
-            return;
-        }
         SubscriptionGroupConfig group =
                 slavesRead.getAsBoolean() ? groups.findOrNull(pull.header().consumerGroup()) : null;
         long next = group == null ? PullReply.MASTER : group.whichBrokerWhenConsumeSlowly();

@@ -46,7 +46,7 @@ public final class Reads {
         var ioThread = reply.connection().ioThread();
         Runnable ifLate = () -> reader.stillLater(later);
         switch (later.cause()) {
-            case DISK -> continueOn(coldRead, reply, reader.what(), reader::readBlocking, () -> {});
+            case DISK -> continueOn(coldRead, reply, reader.what(), reader::readBlocking);
             case FETCH ->
                     afterFetch(
                             later.fetched(), longest, ioThread, reply, reader::readAgain, ifLate);
@@ -56,7 +56,7 @@ public final class Reads {
                         task ->
                                 ioThread.schedule(
                                         task, later.cause().pauseMillis, TimeUnit.MILLISECONDS);
-                continueOn(afterPause, reply, reader.what(), ifLate, () -> {});
+                continueOn(afterPause, reply, reader.what(), ifLate);
             }
         }
     }
@@ -65,21 +65,17 @@ public final class Reads {
      * Continues a read on a thread that may wait for the disk.
      *
      * @param what is read, for the log
-     * @param ifNotDone gives back what {@code work} would have sent
      */
-    public static void continueOn(
-            Executor coldRead, Reply reply, Object what, Runnable work, Runnable ifNotDone) {
+    public static void continueOn(Executor coldRead, Reply reply, Object what, Runnable work) {
         Runnable answering =
                 () -> {
                     try {
                         work.run();
                     } catch (RuntimeException e) {
-                        ifNotDone.run();
                         fail(reply, what, e);
                     }
                 };
         if (!reply.continueOn(coldRead, answering)) {
-            ifNotDone.run();
             reply.fail(
                     ResponseCode.SYSTEM_BUSY,
                     "[OVERLOAD]system busy: too many reads wait for the disk, try again later");
@@ -125,7 +121,7 @@ public final class Reads {
                         ifLate.run();
                     }
                 };
-        continueOn(later, reply, "after a fetch", continuing, () -> {});
+        continueOn(later, reply, "after a fetch", continuing);
     }
 
     public static void failAsLate(Reply reply) {

@@ -383,6 +383,7 @@ final class ReplicaConnection implements AutoCloseable {
             }
             ByteBuffer body = bytes.buffer();
             if (mayWait) {
+                store.load(bytes);
                 link.write(header, body);
             } else {
                 link.offer(header, body);

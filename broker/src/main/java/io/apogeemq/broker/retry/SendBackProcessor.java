@@ -104,7 +104,7 @@ public final class SendBackProcessor implements RequestProcessor {
     @Override
     public void process(RemotingCommand request, Reply reply) {
         var asked = ConsumerSendMsgBackRequestHeader.read(request.fields());
-        if (store.isCold(asked.offset())) {
+        if (store.mayWaitForDisk(asked.offset())) {
             continueSlowly(request, reply);
         } else {
             process(asked, request, reply, false);

@@ -77,7 +77,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
     public void process(RemotingCommand request, Reply reply) {
         EndTransactionRequestHeader header = EndTransactionRequestHeader.read(request.fields());
         boolean isForgotten = halves.state(header.tranStateTableOffset()) == HalfState.ENDED;
-        if (!isForgotten && !store.isCold(header.commitLogOffset())) {
+        if (!isForgotten && !store.mayWaitForDisk(header.commitLogOffset())) {
             end(header, reply, true);
             return;
         }

@@ -16,18 +16,41 @@ import java.util.zip.CRC32;
 final class AlignedCrc {
     private static final int BLOCK_BYTES = 16;
     private static final int MAX_COPIED_BYTES = 1024;
+    private static final int PIECE_BYTES = 8192;
 
     /** What the zeros change, by length. */
     private static final int[] CORRECTIONS = corrections();
 
     private final CRC32 crc = new CRC32();
     private final ByteBuffer blocks =
-            ByteBuffer.allocateDirect(MAX_COPIED_BYTES + BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
+            ByteBuffer.allocateDirect(PIECE_BYTES + BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
 
     int of(byte[] bytes, int offset, int length) {
         crc.reset();
         if (length > MAX_COPIED_BYTES) {
             crc.update(bytes, offset, length);
+            return (int) crc.getValue();
+        }
+        int padded = padded(length);
+        blocks.clear()
+                .putLong(0, 0)
+                .putLong(Long.BYTES, 0)
+                .put(padded - length, bytes, offset, length);
+        crc.update(blocks.limit(padded));
+        return (int) crc.getValue() ^ CORRECTIONS[length];
+    }
+
+    /** The same for a buffer that threads share. Long ranges are copied too, which spares a slice. */
+    int of(ByteBuffer bytes, int offset, int length) {
+        if (bytes.hasArray()) {
+            return of(bytes.array(), bytes.arrayOffset() + offset, length);
+        }
+        crc.reset();
+        if (length > MAX_COPIED_BYTES) {
+            for (int done = 0; done < length; done += PIECE_BYTES) {
+                int piece = Math.min(PIECE_BYTES, length - done);
+                crc.update(blocks.clear().put(0, bytes, offset + done, piece).limit(piece));
+            }
             return (int) crc.getValue();
         }
         int padded = padded(length);

@@ -28,14 +28,8 @@ public final class BatchPlace {
     }
 
     /** 0 if the field has another meaning. */
-    static int bytesBehind(long field) {
+    public static int bytesBehind(long field) {
         return isPlace(field) ? (int) field : 0;
-    }
-
-    /** The bytes of its batch behind the record at this position; 0 if it is not in a batch. */
-    public static int bytesBehind(ByteBuffer log, int position, int recordBytes) {
-        int field = fieldAt(log, position);
-        return field + Long.BYTES > recordBytes ? 0 : bytesBehind(log.getLong(position + field));
     }
 
     /** Whether a producer sent the valid record at this position: copies use the field otherwise. */

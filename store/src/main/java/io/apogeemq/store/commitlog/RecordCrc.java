@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>Threads: pure functions.
  */
-final class RecordCrc {
+public final class RecordCrc {
 
     static final int BYTES = RecordLayout.RECORD_CRC_BYTES;
 
@@ -28,6 +28,7 @@ final class RecordCrc {
     private static final VarHandle SHORT =
             MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
     private static final short[] TWO_DIGITS = twoDigits();
+    private static final ThreadLocal<AlignedCrc> SUMS = ThreadLocal.withInitial(AlignedCrc::new);
 
     /** Minimum number of matching bytes by which a damaged checksum is still recognised. */
     private static final int MIN_MATCHING_BYTES = 16;
@@ -77,23 +78,38 @@ final class RecordCrc {
      *
      * @param end behind the record, at least {@link #BYTES} behind its start
      */
-    static Found check(ByteBuffer map, int start, int end, java.util.zip.CRC32 crc) {
+    static Found check(ByteBuffer map, int start, int end) {
+        if (isRight(map, start, end)) {
+            return Found.RIGHT;
+        }
         int at = end - BYTES;
-        int matching = matchingBytes(map, at);
-        if (matching < MIN_MATCHING_BYTES) {
-            // No properties contain zeros: this is a sector that was never written.
-            return hasZero(map, at, end) ? Found.WRONG : Found.NONE;
+        // No properties contain zeros: this is a sector that was never written.
+        return matchingBytes(map, at) >= MIN_MATCHING_BYTES || hasZero(map, at, end)
+                ? Found.WRONG
+                : Found.NONE;
+    }
+
+    /** Whether a record ends with its checksum. Hot: allocates nothing. */
+    public static boolean isRight(ByteBuffer map, int start, int end) {
+        int at = end - BYTES;
+        if (map.getLong(at) != RecordLayout.RECORD_CRC_NAME
+                || map.get(at + NAME.length) != NAME_END
+                || map.get(at + VALUE_END_AT) != VALUE_END) {
+            return false;
         }
-        if (matching < BYTES) {
-            return Found.WRONG;
+        int rest = of(map, start, at - start);
+        int differences = 0;
+        for (int i = DIGITS_AT; i < VALUE_END_AT; i += 2) {
+            int quotient = rest / 100;
+            differences |= map.getShort(at + i) ^ TWO_DIGITS[rest - quotient * 100];
+            rest = quotient;
         }
-        long stored = 0;
-        for (int i = DIGITS_AT + DIGITS - 1; i >= DIGITS_AT; i--) {
-            stored = stored * 10 + (map.get(at + i) - '0');
-        }
-        crc.reset();
-        crc.update(map.slice(start, at - start));
-        return stored == (crc.getValue() & 0x7FFFFFFF) ? Found.RIGHT : Found.WRONG;
+        return differences == 0;
+    }
+
+    /** The lower 31 bits of the CRC-32 of a range; 0 if it is empty. */
+    static int of(ByteBuffer map, int from, int length) {
+        return SUMS.get().of(map, from, length) & 0x7FFFFFFF;
     }
 
     private static boolean hasZero(ByteBuffer map, int from, int end) {

@@ -9,7 +9,6 @@ import io.apogeemq.store.append.SourceOffset;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.LongSupplier;
-import java.util.zip.CRC32;
 
 /**
  * Checks and parses the record at a position of a log file.
@@ -41,7 +40,6 @@ public final class RecordScanner {
     private static final int MAX_BATCH_MESSAGES = Short.MAX_VALUE;
 
     private final LongSupplier checksumsFrom;
-    private final CRC32 crc = new CRC32();
     private byte[] topic = new byte[RecordLayout.MAX_TOPIC_BYTES + 1];
     private byte[] properties = new byte[1024];
 
@@ -153,24 +151,14 @@ public final class RecordScanner {
     /** Verifies the checksum of the whole record, or that of the body if there is no other. */
     private boolean isIntact(ByteBuffer map, int position, int body, int bodyBytes) {
         if (propertiesBytes >= RecordCrc.BYTES) {
-            RecordCrc.Found found = RecordCrc.check(map, position, position + recordBytes, crc);
+            RecordCrc.Found found = RecordCrc.check(map, position, position + recordBytes);
             if (found != RecordCrc.Found.NONE) {
                 return found == RecordCrc.Found.RIGHT;
             }
         }
         return physicalOffset < checksumsFrom.getAsLong()
-                && crcOf(map, position + body, bodyBytes)
+                && RecordCrc.of(map, position + body, bodyBytes)
                         == map.getInt(position + RecordLayout.BODY_CRC);
-    }
-
-    private int crcOf(ByteBuffer map, int from, int length) {
-        if (length == 0) {
-            // The reference stores 0 for an empty body.
-            return 0;
-        }
-        crc.reset();
-        crc.update(map.slice(from, length));
-        return (int) crc.getValue() & 0x7FFFFFFF;
     }
 
     /** Whether a checksum covers the header too, and not only the body. */

@@ -192,7 +192,12 @@ final class DiskFiles implements StoreFiles {
 
         @Override
         public boolean isCached(int position) {
-            return mapped.slice(position, 1).isLoaded();
+            return isCached(position, position + 1);
+        }
+
+        @Override
+        public boolean isCached(int from, int to) {
+            return mapped.slice(from, to - from).isLoaded();
         }
 
         @Override

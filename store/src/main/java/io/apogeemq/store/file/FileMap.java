@@ -14,6 +14,16 @@ public interface FileMap {
         return true;
     }
 
+    /** Whether all pages of a range are in memory, so that it can be touched without a read. */
+    default boolean isCached(int from, int to) {
+        for (int at = from; at < to; at = (at | (MappedFile.PAGE_BYTES - 1)) + 1) {
+            if (!isCached(at)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Flushes a range of the map. */
     void force(int from, int length) throws IOException;
 

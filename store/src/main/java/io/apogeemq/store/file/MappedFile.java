@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MappedFile {
 
-    private static final int PAGE_BYTES = 4096;
+    static final int PAGE_BYTES = 4096;
 
     private static final Logger log = LoggerFactory.getLogger(MappedFile.class);
 
@@ -199,6 +199,11 @@ public final class MappedFile {
     /** Whether the page of a position is in memory: a hint that costs a system call. */
     public boolean isCached(int position) {
         return map.isCached(position);
+    }
+
+    /** Whether all pages of a range are in memory. It costs one system call. */
+    public boolean isCached(int from, int to) {
+        return map.isCached(from, to);
     }
 
     private boolean isZero(int from, int to) {

@@ -216,6 +216,11 @@ final class WindowsFiles extends ForwardingFiles {
         }
 
         @Override
+        public boolean isCached(int from, int to) {
+            return false;
+        }
+
+        @Override
         public void force(int from, int length) throws IOException {
             map.force(from, length);
         }

@@ -102,6 +102,10 @@ final class EntryLog {
         return ByteBuffer.wrap(bytes.array(), at, (int) (to - from));
     }
 
+    boolean isInMemory(long position) {
+        return position >= tail.start();
+    }
+
     /** The entry at a position; null if there is none any more. At most one system call. */
     LightEntry readOrNull(long position) throws IOException {
         if (position < start) {

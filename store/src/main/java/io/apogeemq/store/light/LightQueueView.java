@@ -24,6 +24,7 @@ public final class LightQueueView {
     private final long floor;
     private final EntryLog entries;
     private final Consumer<IOException> onDamage;
+    private boolean readsFiles = true;
 
     /** @param floor records below this physical offset have expired or are deleted */
     LightQueueView(LightQueue queue, long floor, EntryLog entries, Consumer<IOException> onDamage) {
@@ -32,6 +33,13 @@ public final class LightQueueView {
         this.floor = floor;
         this.entries = entries;
         this.onDamage = onDamage;
+    }
+
+    /** A view for a {@link #read} that leaves out the entries for which it would need a file. */
+    public LightQueueView inMemory() {
+        LightQueueView view = new LightQueueView(queue, floor, entries, onDamage);
+        view.readsFiles = false;
+        return view;
     }
 
     public long maxOffset() {
@@ -146,6 +154,9 @@ public final class LightQueueView {
     }
 
     private LightEntry followOrNull(LightEntry from, int level) {
+        if (!readsFiles && !entries.isInMemory(from.link(level))) {
+            return null;
+        }
         try {
             LightEntry entry = entries.readOrNull(from.link(level));
             return entry == null || entry.physicalOffset < floor ? null : entry;

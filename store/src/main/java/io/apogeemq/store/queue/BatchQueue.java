@@ -21,6 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
 final class BatchQueue extends ConsumeQueue {
     private static final int CURSORS = 8;
     private static final int UNITS_PER_READ = 32;
+    private static final int MAX_PRELOADED_UNITS = 8192;
 
     /** A unit that was read, with its queue offsets. */
     private record Cursor(long index, long base, long end) {}
@@ -217,6 +218,19 @@ final class BatchQueue extends ConsumeQueue {
         if (!readUnits(from, max, target) && hasPlace(from) && compareWithLog(from)) {
             readStored(from, max, target);
         }
+    }
+
+    @Override
+    public long preload(long from, int count) throws IOException {
+        long max = maxOffset();
+        long last = endUnit;
+        long begin =
+                Math.max(
+                        firstUnit,
+                        units.firstWithout(unit -> unit.base() <= from, firstUnit, last) - 1);
+        long end = begin + Math.min(count, MAX_PRELOADED_UNITS);
+        units.files().preload(directory(), begin, Math.min(last, end + UNITS_PER_READ));
+        return end >= last ? max : units.get(end).base();
     }
 
     /** An offset that no unit holds has an entry without a message. */

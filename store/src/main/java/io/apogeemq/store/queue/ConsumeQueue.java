@@ -774,6 +774,18 @@ public sealed class ConsumeQueue permits BatchQueue {
         }
     }
 
+    /** Whether the entries from an offset on are read without a file. */
+    public boolean isInMemory(long queueOffset) {
+        return queueOffset >= tail.firstOffset();
+    }
+
+    /** Brings about so many entries into the page cache, and returns the queue offset behind them. */
+    public long preload(long from, int count) throws IOException {
+        long end = Math.min(from + count, tail.firstOffset());
+        files.preload(directory, from, end);
+        return isInMemory(end) ? maxOffset : end;
+    }
+
     /** Reads one entry, however long it takes to restore it; none if it was deleted. */
     public void readOne(long queueOffset, EntryBuffer target) throws IOException {
         do {

@@ -54,24 +54,6 @@ public final class EntryBuffer {
         return length > 0 && length != ConsumeQueueEntry.NO_MESSAGE;
     }
 
-    /**
-     * The last entry from {@code from} and before {@code to} whose record ends within a physical offset, as
-     * the first one does. Any of them if entries are damaged.
-     */
-    public int lastWithin(long limit, int from, int to) {
-        int low = from;
-        int high = to - 1;
-        while (low < high) {
-            int middle = (low + high + 1) >>> 1;
-            if (physicalOffset(middle) + recordBytes(middle) <= limit) {
-                low = middle;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return low;
-    }
-
     static long physicalOffset(byte[] entries, int index) {
         return (long)
                 LONG.get(

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class QueueFiles implements AutoCloseable {
 
     private static final int NAMES = 256;
+    private static final int PRELOADED_AT_ONCE = 1024;
 
     private final StoreFiles files;
     private final int entryBytes;
@@ -126,6 +127,15 @@ final class QueueFiles implements AutoCloseable {
                 target.put((byte) 0);
             }
             at += n;
+        }
+    }
+
+    /** Reads a range of offsets only to bring it into the page cache. */
+    void preload(Path directory, long from, long to) throws IOException {
+        int step = (int) Math.max(0, Math.min(to - from, PRELOADED_AT_ONCE));
+        ByteBuffer scratch = ByteBuffer.allocate(step * entryBytes);
+        for (long at = from; at < to; at += step) {
+            read(directory, at, Math.min(to, at + step), scratch.clear());
         }
     }
 

@@ -1,29 +1,45 @@
 package io.apogeemq.store.read;
 
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.store.file.MappedFile;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.util.function.LongSupplier;
 
 /**
- * Estimates whether a part of the log has left the page cache. It is <em>cold</em> when its distance
- * from the end exceeds a share of the machine's memory. A newer part may have been <em>evicted</em>
- * too, by what was loaded for consumers of old messages.
+ * Tells by its age whether a part of the log is in the page cache. What was written in the last seconds is
+ * <em>recent</em>, and assumed to be there. What is further from the end than a share of the machine's
+ * memory is <em>cold</em>, and assumed not to be. For the rest, readers ask the kernel.
  *
- * <p>Threads: safe for any thread.
+ * <p>Threads: any, no locks.
  */
 public final class ColdRead {
 
     private static final int HOT_PERCENT = 40;
     private static final long MIN_HOT_BYTES = 256L << 20;
 
-    /** The kernel evicts unused pages long before the whole cache has been replaced. */
-    private static final int ROUNDS_PER_HOT_PART = 4;
+    /** For how long a page is assumed to stay in memory after it was written or read. */
+    static final long RECENT_NANOS = 4_000_000_000L;
+
+    /** Other stores share the cache, and a fast writer replaces it within seconds. */
+    private static final long MAX_RECENT_BYTES = 64L << 20;
+
+    /** The end of the log at two moments. Readers take these notes, so an idle store does nothing. */
+    private record Ends(long olderNanos, long older, long newerNanos, long newer) {}
 
     private final long hotBytes;
-    private volatile long evictedBelow; // written under this
-    private long roundStart; // guarded by this: end of the log when this round of loading began
-    private long loadedBytes; // guarded by this: in this round
+    private final LongSupplier writtenOffset;
+    private final Clock clock;
+    private volatile Ends ends; // any thread; each value is true
 
-    public ColdRead(long hotBytes) {
+    public ColdRead(long hotBytes, LongSupplier writtenOffset, Clock clock) {
         this.hotBytes = hotBytes;
+        this.writtenOffset = writtenOffset;
+        this.clock = clock;
+        long now = clock.nanoTime();
+        long written = writtenOffset.getAsLong();
+        this.ends = new Ends(now, written, now, written);
     }
 
     /** The limit for this machine's memory. */
@@ -36,28 +52,45 @@ public final class ColdRead {
         return Math.max(MIN_HOT_BYTES, memory / 100 * HOT_PERCENT);
     }
 
-    public boolean isCold(long physicalOffset, long writtenOffset) {
-        return writtenOffset - physicalOffset > hotBytes;
+    boolean isCold(long physicalOffset) {
+        return writtenOffset.getAsLong() - physicalOffset > hotBytes;
     }
 
-    /** Hot: two comparisons. */
-    boolean mayBeEvicted(long physicalOffset, long writtenOffset) {
-        return physicalOffset < evictedBelow || isCold(physicalOffset, writtenOffset);
-    }
-
-    /** Counts bytes read from the disk. What was written before a whole round of them is gone. */
-    synchronized void noteLoaded(int bytes, long writtenOffset) {
-        if (loadedBytes == 0) {
-            roundStart = writtenOffset;
+    /** The physical offset from which the log is recent. Hot: reads the clock. */
+    long recentFrom() {
+        long now = clock.nanoTime();
+        long written = writtenOffset.getAsLong();
+        Ends known = ends;
+        if (now - known.newerNanos > RECENT_NANOS / 2) {
+            known = new Ends(known.newerNanos, known.newer, now, written);
+            ends = known;
         }
-        loadedBytes += bytes;
-        if (loadedBytes >= hotBytes / ROUNDS_PER_HOT_PART) {
-            noteEvictedBelow(roundStart);
-            loadedBytes = 0;
-        }
+        long byTime = now - known.olderNanos <= RECENT_NANOS ? known.older : known.newer;
+        return Math.max(byTime, written - Math.min(hotBytes, MAX_RECENT_BYTES));
     }
 
-    synchronized void noteEvictedBelow(long physicalOffset) {
-        evictedBelow = Math.max(evictedBelow, physicalOffset);
+    /** Whether the kernel has a range of a leased file in memory. Cold ranges are not worth the system call. */
+    boolean isCached(MappedFile file, long from, long to) {
+        long first = file.firstOffset();
+        return !isCold(from)
+                && file.isCached(
+                        (int) (from - first), (int) (Math.min(to, file.endOffset()) - first));
+    }
+
+    /** Whether the record at an offset of a leased file is in memory. Unless it is recent, one has to begin there. */
+    boolean isInMemory(MappedFile file, long physicalOffset) {
+        if (physicalOffset >= recentFrom()) {
+            return true;
+        }
+        long headEnd = physicalOffset + RecordLayout.MIN_RECORD_BYTES;
+        if (headEnd > file.endOffset() || !isCached(file, physicalOffset, headEnd)) {
+            return false;
+        }
+        ByteBuffer map = file.buffer();
+        int position = (int) (physicalOffset - file.firstOffset());
+        int size = map.getInt(position + RecordLayout.TOTAL_SIZE);
+        return map.getLong(position + RecordLayout.PHYSICAL_OFFSET) == physicalOffset
+                && size > 0
+                && isCached(file, physicalOffset, physicalOffset + size);
     }
 }

@@ -1,8 +1,6 @@
 package io.apogeemq.store.read;
 
 import io.apogeemq.store.commitlog.CommitLog;
-import io.apogeemq.store.commitlog.RecordProbe;
-import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.queue.ConsumeQueueEntry;
 import io.apogeemq.store.queue.EntryBuffer;
@@ -18,11 +16,11 @@ import java.util.Optional;
 final class EntryTags {
 
     private final CommitLog commitLog;
-    private final RecordTrust trust;
+    private final RecordChecks checks;
 
-    EntryTags(CommitLog commitLog, RecordTrust trust) {
+    EntryTags(CommitLog commitLog, RecordChecks checks) {
         this.commitLog = commitLog;
-        this.trust = trust;
+        this.checks = checks;
     }
 
     /** Hot: one comparison, unless RocketMQ wrote the entry. */
@@ -40,9 +38,8 @@ final class EntryTags {
         }
         MappedFile file = found.get();
         try {
-            RecordProbe probe = trust.probe();
-            return probe.inspect(file, physicalOffset, file.endOffset()) == RecordCheck.VALID
-                    ? probe.scanner().tagHash()
+            return checks.isValid(file, physicalOffset, file.endOffset())
+                    ? checks.scanner().tagHash()
                     : otherwise;
         } finally {
             file.release();

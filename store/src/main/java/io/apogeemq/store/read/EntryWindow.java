@@ -15,8 +15,6 @@ import java.io.IOException;
  */
 final class EntryWindow {
 
-    static final long NOT_HERE = -1;
-
     private final EntryBuffer entries;
     private ConsumeQueue queue; // null: nothing read yet
     private long first; // queue offset of the first entry
@@ -57,12 +55,5 @@ final class EntryWindow {
         return queue == wantedQueue
                 && queueOffset >= first
                 && queueOffset < first + entries.count();
-    }
-
-    /** Physical offset of an entry's record, or {@link #NOT_HERE} if it is not cached. */
-    long physicalOffset(ConsumeQueue wantedQueue, long queueOffset) {
-        return isCached(wantedQueue, queueOffset)
-                ? entries.physicalOffset((int) (queueOffset - first))
-                : NOT_HERE;
     }
 }

@@ -10,7 +10,7 @@ import io.apogeemq.store.queue.ConsumeQueue;
 final class EntryWindows {
 
     private static final int WINDOWS = 16;
-    private static final int ENTRIES_EACH = 1024;
+    static final int ENTRIES_EACH = 1024;
 
     private final EntryWindow[] windows = new EntryWindow[WINDOWS];
 

@@ -44,15 +44,8 @@ public record LightReader(LightQueueView queue, MessageReader reader) implements
         return one.isEmpty() ? NONE : one.get(0).storeTimestamp();
     }
 
-    /** Its entries are about as old as their records. */
     @Override
-    public boolean mayBeCold(ReadRequest request) {
-        long from = request.queueOffset();
-        return from < maxOffset() && reader.mayBeEvicted(queue.earliestRecord(from));
-    }
-
-    @Override
-    public QueueRead read(ReadRequest request) {
+    public QueueRead read(ReadRequest request, boolean mayBlock) {
         long min = queue.minOffset();
         long max = queue.maxOffset();
         long from = request.queueOffset();
@@ -67,10 +60,20 @@ public record LightReader(LightQueueView queue, MessageReader reader) implements
                         request.maxMessages(),
                         request.filter() == EntryFilter.ALL ? 1 : MIN_FILTERED_ENTRIES);
         long to = Math.min(max, from + Math.min(MAX_ENTRIES, wanted));
-        SliceCollector slices = reader.collector(request);
+        // The entries are about as old as their records.
+        boolean readsFiles = mayBlock || reader.isRecent(queue.earliestRecord(from));
+        List<LightEntry> entries = (readsFiles ? queue : queue.inMemory()).read(from, to);
+        if (!readsFiles && entries.size() < to - from) {
+            return QueueRead.Later.ON_DISK;
+        }
+        SliceCollector slices = reader.collector(request, mayBlock);
+        if (!entries.isEmpty()) {
+            LightEntry last = entries.get(entries.size() - 1);
+            slices.expect(entries.size(), last.physicalOffset() + last.recordBytes());
+        }
         boolean done = false;
         try {
-            long next = collect(queue.read(from, to), to, request, slices);
+            long next = collect(entries, to, request, slices);
             done = true;
             return slices.outcome(from, next, min, max);
         } catch (InternalError e) { // thrown when a mapped page can't be read
@@ -102,7 +105,7 @@ public record LightReader(LightQueueView queue, MessageReader reader) implements
             if (request.filter().accepts(entry.tagsCode())
                     && !slices.add(null, SliceCollector.ANY_OFFSET, record, entry.recordBytes())) {
                 long damaged = reader.hasLeftTheLog(record) ? NONE : record;
-                return slices.awaitsRepair(record)
+                return slices.leavesToAnotherThread() || slices.awaitsRepair(record)
                         ? next
                         : slices.endAtLoss(request, next, next + 1, damaged);
             }

@@ -11,17 +11,13 @@ public interface LogQueue {
 
     long maxOffset();
 
-    QueueRead read(ReadRequest request);
+    /** @param mayBlock if not, a read that needs the disk ends with {@link QueueRead.Later#ON_DISK} */
+    QueueRead read(ReadRequest request, boolean mayBlock);
 
     long offsetByTime(long timestamp, TimeBoundary boundary);
 
     default long storeTimestamp(long queueOffset) {
         return NONE;
-    }
-
-    /** Whether a read probably blocks on the disk; does not touch the log. */
-    default boolean mayBeCold(ReadRequest request) {
-        return false;
     }
 
     /** Unless the tags are at hand, all messages count. */
@@ -48,7 +44,7 @@ public interface LogQueue {
         }
 
         @Override
-        public QueueRead read(ReadRequest request) {
+        public QueueRead read(ReadRequest request, boolean mayBlock) {
             if (!exists && maxOffset == 0) {
                 return new ReadResult.NoSuchQueue();
             }
@@ -76,8 +72,8 @@ public interface LogQueue {
         }
 
         @Override
-        public QueueRead read(ReadRequest request) {
-            return reader.read(queue, minOffset(), request);
+        public QueueRead read(ReadRequest request, boolean mayBlock) {
+            return reader.read(queue, minOffset(), request, mayBlock);
         }
 
         @Override
@@ -88,11 +84,6 @@ public interface LogQueue {
         @Override
         public long storeTimestamp(long queueOffset) {
             return reader.storeTimestamp(queue, queueOffset, NONE);
-        }
-
-        @Override
-        public boolean mayBeCold(ReadRequest request) {
-            return reader.mayBeCold(queue, request);
         }
 
         @Override

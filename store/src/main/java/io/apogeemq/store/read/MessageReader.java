@@ -6,7 +6,6 @@ import io.apogeemq.store.commitlog.CommitLog;
 import io.apogeemq.store.commitlog.DamageReports;
 import io.apogeemq.store.commitlog.RecordProbe;
 import io.apogeemq.store.commitlog.RecordScanner;
-import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.queue.ConsumeQueue;
@@ -27,8 +26,7 @@ import java.util.function.LongSupplier;
  * and returns leased slices of the log.
  *
  * <p>Entries are checked against their records; those that don't match are restored,
- * and a read ends at a damaged record. Of records that are {@link RecordTrust trusted}, no checksums are
- * verified, and only the first and the last that a read takes from a batch are looked at.
+ * and a read ends at a damaged record. The checksum of every record is verified.
  *
  * <p>Threads: any. Only reads of old records take a lock, in {@link ReadAhead}.
  */
@@ -42,9 +40,6 @@ public final class MessageReader {
      * disk, costs the other clients of the thread.
      */
     static final long MAX_FILTER_NANOS = 10_000_000;
-
-    /** Distance from the end of a queue within which its entries are taken to be in memory. */
-    private static final long NEAR_ENTRIES = 4096;
 
     private static final int MAX_COUNTED_BYTES = 16 << 20;
 
@@ -64,16 +59,14 @@ public final class MessageReader {
     private final ColdRead coldRead;
     private final TimeSteps steps;
     private final Clock clock;
-    private final ReadEnds readEnds = new ReadEnds();
-    private final RecordTrust trust;
+    private final LoadedEntries loadedEntries;
+    private final RecordChecks checks;
     private final ReadAhead readAhead;
     private final EntryTags tags;
     private final PackedRecords packed;
     private final LongAdder badEntries = new LongAdder();
 
     /**
-     * @param openedAt end of the log when the store was opened: checksums of records below are
-     *     verified on read
      * @param checksumsFrom records from this physical offset on end with a checksum of the whole
      *     record
      */
@@ -83,7 +76,6 @@ public final class MessageReader {
             Visibility visibility,
             ColdRead coldRead,
             TimeSteps steps,
-            long openedAt,
             LongSupplier checksumsFrom,
             Clock clock) {
         this.commitLog = commitLog;
@@ -92,17 +84,18 @@ public final class MessageReader {
         this.coldRead = coldRead;
         this.steps = steps;
         this.clock = clock;
-        this.trust = new RecordTrust(commitLog, coldRead, openedAt, checksumsFrom);
-        this.readAhead = new ReadAhead(commitLog, coldRead, openedAt);
-        this.tags = new EntryTags(commitLog, trust);
-        this.packed = new PackedRecords(commitLog, trust);
+        this.checks = new RecordChecks(commitLog, coldRead, checksumsFrom);
+        this.readAhead = new ReadAhead(commitLog);
+        this.loadedEntries = new LoadedEntries(clock);
+        this.tags = new EntryTags(commitLog, checks);
+        this.packed = new PackedRecords(commitLog, checks);
     }
 
     /** Reads also the messages that have expired, as far as the log has them. */
     public QueueRead readWithExpired(ReadRequest request) {
         QueueRead read =
                 queues.find(request.topic(), request.queueId())
-                        .map(queue -> read(queue, queue.minOffset(), request))
+                        .map(queue -> read(queue, queue.minOffset(), request, true))
                         .orElseGet(ReadResult.NoSuchQueue::new);
         reportIfLost(request, read);
         return read;
@@ -111,12 +104,12 @@ public final class MessageReader {
     /** Counts and logs a damaged record that a reader goes past. */
     public void reportIfLost(ReadRequest request, QueueRead read) {
         if (read instanceof QueueRead.Lost lost && lost.physicalOffset() >= 0) {
-            trust.report(request, lost.physicalOffset());
+            checks.report(request, lost.physicalOffset());
         }
     }
 
     /** Hot: allocates the result and one slice per contiguous run; no copy of any record. */
-    QueueRead read(ConsumeQueue queue, long min, ReadRequest request) {
+    QueueRead read(ConsumeQueue queue, long min, ReadRequest request, boolean mayBlock) {
         long max = queue.maxOffset();
         long from = request.queueOffset();
         if (from == max) {
@@ -125,11 +118,17 @@ public final class MessageReader {
         if (from < min || from > max) {
             return new ReadResult.OutOfRange(min, max);
         }
-        SliceCollector slices = collector(request);
+        if (!queue.isInMemory(from)) {
+            if (mayBlock) {
+                loadedEntries.loadIfWanted(queue, request);
+            } else if (!loadedEntries.areCachedElseWanted(queue, request)) {
+                return QueueRead.Later.ON_DISK;
+            }
+        }
+        SliceCollector slices = collector(request, mayBlock);
         boolean done = false;
         try {
             long next = collect(queue, request, max, slices);
-            noteEnd(queue, next);
             done = true;
             return next == from && from < queue.minOffset() // deleted meanwhile
                     ? new ReadResult.OutOfRange(queue.minOffset(), max)
@@ -157,8 +156,8 @@ public final class MessageReader {
 
     /** See {@link ReadAhead#load}. Returns the same offset if its file is gone. */
     public long loadBlock(long physicalOffset) {
-        MappedFile file = commitLog.files().find(physicalOffset).orElse(null);
-        if (file == null || !file.tryLease()) {
+        MappedFile file = leasedOrNull(physicalOffset);
+        if (file == null) {
             return physicalOffset;
         }
         try {
@@ -168,8 +167,31 @@ public final class MessageReader {
         }
     }
 
-    SliceCollector collector(ReadRequest request) {
-        return new SliceCollector(commitLog, trust, readAhead, request.filter().propertyFilter());
+    /** Brings a slice of the log into the page cache. Hot: no system call if it is recent. */
+    public void load(MappedSlice slice) {
+        MappedFile file =
+                isRecent(slice.physicalOffset()) ? null : leasedOrNull(slice.physicalOffset());
+        if (file != null) {
+            try {
+                readAhead.load(file, slice.physicalOffset(), slice.length());
+            } finally {
+                file.release();
+            }
+        }
+    }
+
+    private MappedFile leasedOrNull(long physicalOffset) {
+        MappedFile file = commitLog.files().find(physicalOffset).orElse(null);
+        return file != null && file.tryLease() ? file : null;
+    }
+
+    SliceCollector collector(ReadRequest request, boolean mayBlock) {
+        return new SliceCollector(
+                commitLog,
+                checks,
+                new RecordPages(coldRead, readAhead),
+                mayBlock,
+                request.filter().propertyFilter());
     }
 
     boolean hasLeftTheLog(long physicalOffset) {
@@ -195,6 +217,7 @@ public final class MessageReader {
             if (from == to) {
                 return at;
             }
+            slices.expect(to - from, entries.physicalOffset(to - 1) + entries.recordBytes(to - 1));
             int passed = to - from;
             for (int i = from; i < from + passed; i++) {
                 if (entries.tagsCode(i) == ConsumeQueueEntry.TAGS_IN_RECORD
@@ -226,6 +249,10 @@ public final class MessageReader {
                         long behind = Math.min(max, offset + blanks(entries, i));
                         return slices.endAtLoss(request, offset, behind, DamageReports.NONE);
                     }
+                } else if (ConsumeQueueEntry.isExtensionAddress(entries.tagsCode(i))
+                        && mayWaitForDisk(entries.physicalOffset(i))
+                        && slices.leavesToAnotherThread()) {
+                    return at + i - from; // its tag is in the record
                 } else if (filter.accepts(tags.of(entries, i))) {
                     int length = entries.recordBytes(i);
                     if (!slices.hasRoom(length, request) || slices.isFull(request)) {
@@ -237,7 +264,8 @@ public final class MessageReader {
                         if (readsProperties && clock.nanoTime() - deadline > 0) {
                             return offset + 1;
                         }
-                        i += slices.addRestOfBatch(queue, offset, entries, i, to, request);
+                    } else if (slices.leavesToAnotherThread()) {
+                        return offset;
                     } else if (offset < queue.minOffset()) {
                         return offset; // deleted meanwhile
                     } else if (compared == offset) {
@@ -293,6 +321,9 @@ public final class MessageReader {
                         queue, offset, physicalOffset, entries.recordBytes(index), request, slices);
         if (next != PackedRecords.MISMATCH) {
             return next;
+        }
+        if (slices.leavesToAnotherThread()) {
+            return offset;
         }
         if (offset < queue.minOffset()) {
             return offset; // deleted meanwhile
@@ -381,67 +412,25 @@ public final class MessageReader {
         }
     }
 
-    /** Remembers the end of a read, if the entry there or the one before is cached. */
-    private void noteEnd(ConsumeQueue queue, long queueOffset) {
-        if (hasCold()) {
-            EntryWindow window = windows.get().of(queue);
-            long next = window.physicalOffset(queue, queueOffset);
-            long there =
-                    next != EntryWindow.NOT_HERE
-                            ? next
-                            : window.physicalOffset(queue, queueOffset - 1);
-            if (there != EntryWindow.NOT_HERE) {
-                readEnds.note(queue, queueOffset, there);
-            }
-        }
-    }
-
-    /** Whether a part of the log may have left the page cache. */
-    private boolean hasCold() {
-        return mayBeEvicted(commitLog.minOffset());
-    }
-
-    boolean mayBeEvicted(long physicalOffset) {
-        return coldRead.mayBeEvicted(physicalOffset, commitLog.writtenOffset());
+    boolean isRecent(long physicalOffset) {
+        return physicalOffset >= coldRead.recentFrom();
     }
 
     /** Whether an offset is further from the end of the log than the page cache is likely to hold. */
     public boolean isCold(long physicalOffset) {
-        return coldRead.isCold(physicalOffset, commitLog.writtenOffset());
+        return coldRead.isCold(physicalOffset);
     }
 
-    /**
-     * Whether a read may block on the disk: its first record may have left the page cache. Near
-     * the end of the queue, the entry tells where that record is. Further back, looking it up might
-     * block too, so only a recent read that ended there tells.
-     */
-    boolean mayBeCold(ConsumeQueue queue, ReadRequest request) {
-        if (!hasCold()) {
+    /** Whether {@link #record} may wait for the disk. */
+    public boolean mayWaitForDisk(long physicalOffset) {
+        MappedFile file = leasedOrNull(physicalOffset);
+        if (file == null) {
             return false;
         }
-        long from = request.queueOffset();
-        long behind = queue.maxOffset() - from;
-        if (behind <= 0) {
-            return false;
-        }
-        // A filter of properties reads hundreds of records, which may be far apart in the log.
-        if (queue.isPacked() || (behind <= NEAR_ENTRIES && !request.filter().readsProperties())) {
-            return from >= queue.firstReadable()
-                    && beginsEvicted(queue, from, (int) Math.min(behind, request.maxMessages()));
-        }
-        long start = readEnds.near(queue, from);
-        return start == ReadEnds.UNKNOWN || mayBeEvicted(start);
-    }
-
-    /** The entries stay in the window, for the read that follows. */
-    private boolean beginsEvicted(ConsumeQueue queue, long queueOffset, int wanted) {
-        EntryWindow window = windows.get().of(queue);
         try {
-            int index = window.seek(queue, queueOffset, wanted);
-            EntryBuffer entries = window.entries();
-            return index == entries.count() || mayBeEvicted(entries.physicalOffset(index));
-        } catch (IOException e) {
-            return true; // the read reports it
+            return !coldRead.isInMemory(file, physicalOffset);
+        } finally {
+            file.release();
         }
     }
 
@@ -456,12 +445,8 @@ public final class MessageReader {
         if (!file.tryLease()) {
             return Optional.empty();
         }
-        RecordProbe probe = trust.probe();
-        RecordCheck check =
-                trust.isTrusted(physicalOffset)
-                        ? probe.inspectInMemory(file, physicalOffset, confirmed)
-                        : probe.inspect(file, physicalOffset, confirmed);
-        if (check == RecordCheck.VALID) {
+        RecordProbe probe = checks.probe();
+        if (checks.isValid(file, physicalOffset, confirmed)) {
             int position = (int) (physicalOffset - file.firstOffset());
             return Optional.of(file.leasedSlice(position, probe.scanner().recordBytes()));
         }
@@ -478,7 +463,7 @@ public final class MessageReader {
 
     /** Reports a record that is known to exist and could not be read; true if it is worth reading again soon. */
     public boolean awaitsRepair(long physicalOffset) {
-        return trust.awaitsRepair(physicalOffset, DamageReports.NONE);
+        return checks.awaitsRepair(physicalOffset, DamageReports.NONE);
     }
 
     /**
@@ -495,7 +480,7 @@ public final class MessageReader {
         try {
             isReal =
                     physicalOffset < dispatched
-                            ? isInItsQueue(trust.scanner())
+                            ? isInItsQueue(checks.scanner())
                             : follows(dispatched, physicalOffset);
         } finally {
             if (!isReal) {
@@ -587,7 +572,7 @@ public final class MessageReader {
         }
         MappedFile file = found.get();
         try {
-            return trust.probe().storeTimestamp(file, physicalOffset, absent);
+            return checks.probe().storeTimestamp(file, physicalOffset, absent);
         } finally {
             file.release();
         }
@@ -665,7 +650,7 @@ public final class MessageReader {
 
     /** Number of times a damaged record was skipped. */
     public long damagedRecords() {
-        return trust.damaged();
+        return checks.damaged();
     }
 
     public long badEntries() {

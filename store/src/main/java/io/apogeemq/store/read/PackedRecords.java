@@ -36,12 +36,12 @@ final class PackedRecords {
     record Counted(int matches, long first, long next, int bytes) {}
 
     private final CommitLog commitLog;
-    private final RecordTrust trust;
+    private final RecordChecks checks;
     private final OpenBatches batches = new OpenBatches();
 
-    PackedRecords(CommitLog commitLog, RecordTrust trust) {
+    PackedRecords(CommitLog commitLog, RecordChecks checks) {
         this.commitLog = commitLog;
-        this.trust = trust;
+        this.checks = checks;
     }
 
     /**
@@ -67,7 +67,7 @@ final class PackedRecords {
             return queueOffset;
         }
         ByteBuffer record = slices.lookAt(queue, physicalOffset, length);
-        RecordScanner scanner = trust.scanner();
+        RecordScanner scanner = checks.scanner();
         if (record == null || !holds(record, physicalOffset, scanner, queue, queueOffset)) {
             return MISMATCH;
         }
@@ -136,7 +136,7 @@ final class PackedRecords {
     /** Counts the messages of a verified record, within a range of offsets, whose tag is wanted. */
     Counted count(MappedSlice record, long from, long to, EntryFilter filter) {
         OpenBatch batch = open(record).orElse(null);
-        RecordScanner scanner = trust.scanner();
+        RecordScanner scanner = checks.scanner();
         long base = scanner.queueOffset();
         long end = Math.min(to, base + scanner.messages());
         long first = Long.MAX_VALUE;
@@ -157,7 +157,7 @@ final class PackedRecords {
 
     /** The batch in a verified record; empty if it holds none. Leaves the record in the scanner. */
     private Optional<OpenBatch> open(MappedSlice record) {
-        RecordScanner scanner = trust.scanner();
+        RecordScanner scanner = checks.scanner();
         scanner.inspect(record.buffer(), 0, record.length(), record.physicalOffset(), false);
         return batches.open(record.buffer(), scanner);
     }
@@ -194,7 +194,7 @@ final class PackedRecords {
             int last = Math.min(position - 1, file.fileBytes() - RecordLayout.MIN_RECORD_BYTES);
             int first = Math.max(0, position - PackedBatch.MAX_MESSAGES);
             if (last < first
-                    || !trust.probe()
+                    || !checks.probe()
                             .canRead(file, first, last - first + RecordLayout.MIN_RECORD_BYTES)) {
                 return Optional.empty();
             }

@@ -33,8 +33,6 @@ final class ReadAhead {
     private static final int LOCKS = 16;
 
     private final CommitLog commitLog;
-    private final ColdRead coldRead;
-    private final long openedAt;
     private final ReentrantLock[] locks =
             Stream.generate(ReentrantLock::new).limit(LOCKS).toArray(ReentrantLock[]::new);
     private final ThreadLocal<ByteBuffer> scratch =
@@ -43,11 +41,8 @@ final class ReadAhead {
     /** End of the last block that could not be loaded. A disk may take seconds for each attempt. */
     private volatile long unreadableEnd = -1;
 
-    /** @param openedAt end of the log when the store was opened */
-    ReadAhead(CommitLog commitLog, ColdRead coldRead, long openedAt) {
+    ReadAhead(CommitLog commitLog) {
         this.commitLog = commitLog;
-        this.coldRead = coldRead;
-        this.openedAt = openedAt;
     }
 
     /** Whether it pays to read all of a span of the log for so many separate places in it. */
@@ -72,11 +67,6 @@ final class ReadAhead {
         if (position >= to || end == unreadableEnd || isCached(file, position, to)) {
             return end;
         }
-        if (!coldRead.mayBeEvicted(physicalOffset, written)) {
-            // The machine has restarted. This may be an io thread, so leave it to the next read.
-            coldRead.noteEvictedBelow(openedAt);
-            return end;
-        }
         ReentrantLock lock = locks[(int) (physicalOffset / BLOCK_BYTES % LOCKS)];
         lock.lock();
         try {
@@ -89,9 +79,17 @@ final class ReadAhead {
         } finally {
             lock.unlock();
         }
-        coldRead.noteLoaded(to - from, commitLog.writtenOffset());
         keepEndOfLog();
         return end;
+    }
+
+    /** Loads a range of a leased file, unless all of it is cached. */
+    void load(MappedFile file, long physicalOffset, int length) {
+        int from = (int) (physicalOffset - file.firstOffset());
+        if (!file.isCached(from, from + length)) {
+            file.isReadable(from, from + length, scratch.get());
+            keepEndOfLog();
+        }
     }
 
     /** Asks for two pages only: each costs the kernel a lookup. */

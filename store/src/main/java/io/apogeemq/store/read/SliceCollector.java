@@ -2,16 +2,15 @@ package io.apogeemq.store.read;
 
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.message.SysFlag;
-import io.apogeemq.store.commitlog.BatchPlace;
 import io.apogeemq.store.commitlog.CommitLog;
 import io.apogeemq.store.commitlog.DamageReports;
+import io.apogeemq.store.commitlog.RecordCrc;
 import io.apogeemq.store.commitlog.RecordProbe;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.queue.ConsumeQueue;
-import io.apogeemq.store.queue.EntryBuffer;
 import io.apogeemq.store.read.QueueRead.Later;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Collects records into slices: contiguous records of one file share a slice and a lease.
+ * Verifies records and collects them into slices: contiguous records of one file share a slice and a lease.
  *
  * <p>Threads: confined to one read.
  */
@@ -34,8 +33,9 @@ final class SliceCollector {
     private static final int MAX_EXAMINED_BYTES = 4 << 20;
 
     private final CommitLog commitLog;
-    private final RecordTrust trust;
-    private final ReadAhead readAhead;
+    private final RecordChecks checks;
+    private final RecordPages pages;
+    private final boolean mayBlock;
     private final PropertyFilter filter;
     private final List<MappedSlice> slices = new ArrayList<>(2);
     private boolean runIsOpen; // then its file is leased
@@ -47,28 +47,33 @@ final class SliceCollector {
     private long examinedBytes;
     private List<byte[]> unpacked; // null unless such records wait to be joined to a slice
     private long firstUnpacked; // physical offset
-    private RecordProbe probe; // null until a record is not trusted
-    private long firstProbed; // physical offset
-    private long probedEnd; // physical offset
-    private int probedPlaces; // contiguous records are one place
-    private long loadedEnd; // physical offset
+    private final RecordProbe probe;
+    private long batchNext; // physical offset of the next record in the batch of the last one
+    private long batchEnd;
+    private boolean needsDisk;
     private final long repairsAtStart;
     private long awaitedOffset = DamageReports.NONE;
     private boolean isLost;
     private long lostRecord; // physical offset
 
     SliceCollector(
-            CommitLog commitLog, RecordTrust trust, ReadAhead readAhead, PropertyFilter filter) {
+            CommitLog commitLog,
+            RecordChecks checks,
+            RecordPages pages,
+            boolean mayBlock,
+            PropertyFilter filter) {
         this.commitLog = commitLog;
-        this.trust = trust;
-        this.readAhead = readAhead;
+        this.checks = checks;
+        this.pages = pages;
+        this.mayBlock = mayBlock;
+        this.probe = checks == null ? null : checks.probe();
         this.filter = filter;
         this.repairsAtStart = commitLog == null ? 0 : commitLog.damage().repairs();
     }
 
     /** For records that are not in the log: it takes only copies. */
     static SliceCollector ofCopies(PropertyFilter filter) {
-        return new SliceCollector(null, null, null, filter);
+        return new SliceCollector(null, null, null, true, filter);
     }
 
     int messages() {
@@ -85,6 +90,10 @@ final class SliceCollector {
 
     /** Ends a read that has got from one queue offset to another. */
     QueueRead outcome(long from, long next, long min, long max) {
+        if (needsDisk) {
+            discard();
+            return Later.ON_DISK;
+        }
         if (messages > 0) {
             return new ReadResult.Found(finish(), next, min, max, messages, bytes);
         }
@@ -94,6 +103,17 @@ final class SliceCollector {
         return isLost
                 ? new QueueRead.Lost(next, min, max, lostRecord)
                 : new QueueRead.Filtered(next, min, max);
+    }
+
+    /** See {@link RecordPages#expect}. */
+    void expect(int records, long end) {
+        pages.expect(records, end);
+    }
+
+    /** Called when the read needs the disk. True if it may not block: another thread then repeats all of it. */
+    boolean leavesToAnotherThread() {
+        needsDisk = !mayBlock;
+        return needsDisk;
     }
 
     boolean isLost() {
@@ -109,7 +129,7 @@ final class SliceCollector {
 
     /** Reports the record of an entry that does not match it; true if this read has to stop there. */
     boolean awaitsRepair(long physicalOffset) {
-        boolean waits = trust.awaitsRepair(physicalOffset, repairsAtStart);
+        boolean waits = checks.awaitsRepair(physicalOffset, repairsAtStart);
         awaitedOffset = waits ? physicalOffset : awaitedOffset;
         return waits;
     }
@@ -187,7 +207,7 @@ final class SliceCollector {
 
     /**
      * Adds the record of a queue entry, unless the filter refuses it; false if the entry does not
-     * match the log.
+     * match the log, or this thread may not fetch the record.
      *
      * @param queue null if the record may belong to any
      */
@@ -196,7 +216,8 @@ final class SliceCollector {
                 || !isRecord(queue, queueOffset, physicalOffset, length)) {
             return false;
         }
-        if (filter != PropertyFilter.ALL && !isWanted(physicalOffset, length)) {
+        if (filter != PropertyFilter.ALL
+                && !wants(probe.scanner().propertiesArray(), probe.scanner().propertiesBytes())) {
             return true;
         }
         take(length, 1);
@@ -210,71 +231,6 @@ final class SliceCollector {
         }
         endRun();
         return startRun(physicalOffset, length);
-    }
-
-    /**
-     * Adds the records that were sent in one batch with the one just added, as far as the request
-     * wants them. A batch is contiguous and belongs to one queue. So if the last of them matches its
-     * entry too, those in between need no check, which would cost a cache miss each.
-     *
-     * @param queueOffset of the record just added
-     * @param index of its entry
-     * @param to end of the entries to look at
-     * @return the number of records added
-     */
-    int addRestOfBatch(
-            ConsumeQueue queue,
-            long queueOffset,
-            EntryBuffer entries,
-            int index,
-            int to,
-            ReadRequest request) {
-        if (index + 1 == to || entries.physicalOffset(index + 1) != runEnd) {
-            return 0;
-        }
-        long room = Math.min(restOfBatch(entries.recordBytes(index)), request.maxBytes() - bytes);
-        if (room <= 0) {
-            return 0;
-        }
-        long limit = runEnd + room;
-        int wantedTo = index + 1 + Math.min(to - index - 1, request.maxMessages() - messages);
-        int lastFitting = entries.lastWithin(limit, index, wantedTo);
-        int last = lastAccepted(request.filter(), entries, index, lastFitting);
-        int count = last - index;
-        long start = entries.physicalOffset(last);
-        int length = entries.recordBytes(last);
-        if (count == 0
-                || start < runEnd
-                || start > limit - length
-                || !isRecord(queue, queueOffset + count, start, length)) {
-            return 0;
-        }
-        messages += count;
-        bytes += (int) (start + length - runEnd);
-        runEnd = start + length;
-        return count;
-    }
-
-    /** The last entry, at most {@code last}, up to which all tags behind {@code index} are accepted. */
-    private static int lastAccepted(EntryFilter tags, EntryBuffer entries, int index, int last) {
-        int at = tags == EntryFilter.ALL ? last : index;
-        while (at < last && tags.accepts(entries.tagsCode(at + 1))) {
-            at++;
-        }
-        return at;
-    }
-
-    /** Bytes of its batch behind the record just added; 0 if each record has to be read. */
-    private long restOfBatch(int length) {
-        long start = runEnd - length;
-        if (filter != PropertyFilter.ALL
-                || !trust.isTrusted(start)
-                || !trust.isNumberedByUs(start)) {
-            return 0;
-        }
-        int behind =
-                BatchPlace.bytesBehind(file.buffer(), (int) (start - file.firstOffset()), length);
-        return Math.min(behind, file.endOffset() - runEnd);
     }
 
     private boolean startRun(long physicalOffset, int length) {
@@ -295,21 +251,18 @@ final class SliceCollector {
         return true;
     }
 
-    /**
-     * Whether size, magic and offsets match the entry: it is neither damaged nor of another log.
-     */
+    /** Whether the record matches its entry and its checksum. Hot: allocates nothing. */
     private boolean isRecord(
             ConsumeQueue queue, long queueOffset, long physicalOffset, int length) {
         if (length < RecordLayout.MIN_RECORD_BYTES) {
             return false;
         }
-        ByteBuffer map = file.buffer();
-        int position = (int) (physicalOffset - file.firstOffset());
-        boolean isTrusted = trust.isTrusted(physicalOffset);
-        if (!isTrusted && !fetch(physicalOffset, length)) {
+        boolean isInMemory = pages.areInMemory(file, physicalOffset, physicalOffset + length);
+        if (!isInMemory && !(mayBlock && pages.fetchHead(probe, file, physicalOffset, length))) {
             return false;
         }
-
+        ByteBuffer map = file.buffer();
+        int position = (int) (physicalOffset - file.firstOffset());
         long sizeAndMagic = map.getLong(position + RecordLayout.TOTAL_SIZE);
         int magic = (int) sizeAndMagic;
         return sizeAndMagic >>> Integer.SIZE == length
@@ -317,38 +270,37 @@ final class SliceCollector {
                 && map.getLong(position + RecordLayout.PHYSICAL_OFFSET) == physicalOffset
                 && (queueOffset == ANY_OFFSET
                         || isSingleAt(map, position, queueOffset, physicalOffset))
-                && (isTrusted || trust.isIntact(probe, file, physicalOffset, queue));
+                && (isInMemory || probe.canRead(file, position, length))
+                && isIntact(queue, map, position, physicalOffset, length);
+    }
+
+    /** Leaves the record in the scanner if there is a filter. */
+    private boolean isIntact(
+            ConsumeQueue queue, ByteBuffer map, int position, long physicalOffset, int length) {
+        // A batch belongs to one queue, so only its first record has to be parsed.
+        if (physicalOffset == batchNext
+                && physicalOffset < batchEnd
+                && filter == PropertyFilter.ALL
+                && RecordCrc.isRight(map, position, position + length)) {
+            batchNext += length;
+            return true;
+        }
+        RecordScanner scanner = probe.scanner();
+        if (scanner.inspect(map, position, position + length, physicalOffset, true)
+                        != RecordCheck.VALID
+                || (queue != null && !queue.mayHold(scanner))) {
+            return false;
+        }
+        batchNext = physicalOffset + length;
+        batchEnd = batchNext + scanner.batchBytesBehind();
+        return true;
     }
 
     private boolean isSingleAt(
             ByteBuffer map, int position, long queueOffset, long physicalOffset) {
         return !SysFlag.isInnerBatch(map.getInt(position + RecordLayout.SYS_FLAG))
                 && (map.getLong(position + RecordLayout.QUEUE_OFFSET) == queueOffset
-                        || !trust.isNumberedByUs(physicalOffset));
-    }
-
-    /** Brings a record that may be on the disk into memory; false if it can't be read. */
-    private boolean fetch(long physicalOffset, int length) {
-        if (probe == null) {
-            probe = trust.probe();
-            firstProbed = physicalOffset;
-        }
-        probedPlaces += probedPlaces > 0 && physicalOffset == probedEnd ? 0 : 1;
-        probedEnd = physicalOffset + length;
-        if (physicalOffset >= loadedEnd
-                && ReadAhead.isDense(probedPlaces, physicalOffset - firstProbed)) {
-            loadedEnd = readAhead.load(file, physicalOffset);
-        }
-        return trust.canReadHead(probe, file, physicalOffset, length);
-    }
-
-    /** Hot with a filter: copies the topic and the properties, and allocates nothing. */
-    private boolean isWanted(long physicalOffset, int length) {
-        RecordScanner scanner = trust.scanner();
-        int position = (int) (physicalOffset - file.firstOffset());
-        return scanner.inspect(file.buffer(), position, position + length, physicalOffset, false)
-                        == RecordCheck.VALID
-                && filter.accepts(scanner.propertiesArray(), scanner.propertiesBytes());
+                        || !checks.isNumberedByUs(physicalOffset));
     }
 
     private void endRun() {

@@ -108,6 +108,7 @@ public final class BackupProcessor {
                 store.replicaLog()
                         .slice(range.from(), partBytes(range))
                         .orElseThrow(() -> missing(range.from()))) {
+            store.load(slice);
             byte[] part =
                     new byte[slice.length()]; // copied here, so no io thread waits for the disk
             slice.buffer().get(0, part);

@@ -4,11 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.remoting.protocol.redrive.LetterState;
 import io.apogeemq.store.append.SourceOffset;
 import io.apogeemq.store.commitlog.BatchPlace;
-import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -37,19 +35,11 @@ class CopyMarkTest {
             assertEquals(range, CopyMark.range(mark), seed);
             assertEquals(offset, CopyMark.queueOffset(mark, near), seed);
             assertFalse(SourceOffset.isSource(mark), seed);
-            assertEquals(0, bytesOfBatchBehind(mark), seed);
+            assertEquals(0, BatchPlace.bytesBehind(mark), seed);
             assertFalse(
                     CopyMark.isOf(SourceOffset.encode(offset), slot)
                             || CopyMark.isOf(SourceOffset.encode(0), slot),
                     seed);
         }
-    }
-
-    private static int bytesOfBatchBehind(long field) {
-        int at =
-                RecordLayout.preparedTransactionOffset(
-                        RecordLayout.IPV4_HOST_BYTES, RecordLayout.IPV4_HOST_BYTES);
-        ByteBuffer record = ByteBuffer.allocate(RecordLayout.MIN_RECORD_BYTES).putLong(at, field);
-        return BatchPlace.bytesBehind(record, 0, record.capacity());
     }
 }

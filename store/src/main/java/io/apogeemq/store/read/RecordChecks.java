@@ -6,7 +6,6 @@ import io.apogeemq.store.commitlog.RecordProbe;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
 import io.apogeemq.store.file.MappedFile;
-import io.apogeemq.store.queue.ConsumeQueue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -15,46 +14,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which records need a checksum verification before they are returned. Records that this
- * process wrote and that are still in memory are trusted; others may have been damaged on disk.
+ * Verifies the records that are read, and reports the damaged ones.
  *
  * <p>Threads: safe for any thread.
  *
  * <p>Errors: a damaged record is counted, and logged once for each MiB of the log.
  */
-final class RecordTrust {
+final class RecordChecks {
 
-    private static final Logger log = LoggerFactory.getLogger(RecordTrust.class);
+    private static final Logger log = LoggerFactory.getLogger(RecordChecks.class);
     private static final int LOGGED_RANGE_BITS = 20;
     private static final int MAX_LOGGED_RANGES = 1000;
-    private static final int MAX_HEAD_BYTES = 64 * 1024;
 
     private final CommitLog commitLog;
     private final ColdRead coldRead;
-    private final long openedAt;
     private final LongSupplier checksumsFrom;
     private final ThreadLocal<RecordProbe> probes;
     private final LongAdder damaged = new LongAdder();
     private final Set<Long> loggedRanges = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param openedAt end of the log when the store was opened
      * @param checksumsFrom records from this physical offset on end with a checksum of the whole
      *     record
      */
-    RecordTrust(CommitLog commitLog, ColdRead coldRead, long openedAt, LongSupplier checksumsFrom) {
+    RecordChecks(CommitLog commitLog, ColdRead coldRead, LongSupplier checksumsFrom) {
         this.probes =
                 ThreadLocal.withInitial(() -> new RecordProbe(new RecordScanner(checksumsFrom)));
         this.commitLog = commitLog;
         this.coldRead = coldRead;
-        this.openedAt = openedAt;
         this.checksumsFrom = checksumsFrom;
     }
 
-    /** Whether the checksum can be skipped. Hot: three comparisons. */
-    boolean isTrusted(long physicalOffset) {
-        return physicalOffset >= openedAt
-                && !coldRead.mayBeEvicted(physicalOffset, commitLog.writtenOffset());
+    /** Verifies the record at an offset of a leased file, and leaves it in the {@link #scanner}. */
+    boolean isValid(MappedFile file, long physicalOffset, long limit) {
+        RecordCheck check =
+                coldRead.isInMemory(file, physicalOffset)
+                        ? probe().inspectInMemory(file, physicalOffset, limit)
+                        : probe().inspect(file, physicalOffset, limit);
+        return check == RecordCheck.VALID;
     }
 
     /** Whether the record must contain its queue offset, as ours do. Hot: one comparison. */
@@ -62,7 +59,7 @@ final class RecordTrust {
         return physicalOffset >= checksumsFrom.getAsLong();
     }
 
-    /** A probe for untrusted records. Taken once per read, while the data stays in memory. */
+    /** A probe for records on the disk. Taken once per read, while the data stays in memory. */
     RecordProbe probe() {
         RecordProbe probe = probes.get();
         probe.forget();
@@ -72,22 +69,6 @@ final class RecordTrust {
     /** Parses records that are known to be readable; valid until the next call. */
     RecordScanner scanner() {
         return probes.get().scanner();
-    }
-
-    /**
-     * Whether the beginning of a record can be read, which is all of a usual one; the file is leased.
-     *
-     * @param length as its entry has it, which may be damaged
-     */
-    boolean canReadHead(RecordProbe probe, MappedFile file, long physicalOffset, int length) {
-        int position = (int) (physicalOffset - file.firstOffset());
-        return probe.canRead(file, position, Math.min(length, MAX_HEAD_BYTES));
-    }
-
-    /** Verifies the checksum of a record and that it belongs to the queue, if any; the file is leased. */
-    boolean isIntact(RecordProbe probe, MappedFile file, long physicalOffset, ConsumeQueue queue) {
-        return probe.inspect(file, physicalOffset, file.endOffset()) == RecordCheck.VALID
-                && (queue == null || queue.mayHold(probe.scanner()));
     }
 
     /**
