@@ -27,6 +27,7 @@ import java.nio.file.Path;
  * losses                                       confirmed messages that can't be read; our own
  * clockGrace                                   a jump of the clock that retention does not trust yet; our own
  * timeSteps                                    where the store times jump in the log; our own
+ * scrubPosition                                the log file that the background verification has reached; our own
  * nameTrial/                                   for a moment, a folder named like a new topic; our own
  * reserve                                      space kept for small files on a full disk; zeros
  * </pre>
@@ -138,6 +139,10 @@ public record StoreLayout(Path rootDir, Path commitLogDir) {
 
     public Path timeStepsFile() {
         return rootDir.resolve("timeSteps");
+    }
+
+    public Path scrubPositionFile() {
+        return rootDir.resolve("scrubPosition");
     }
 
     public Path nameTrialDir() {

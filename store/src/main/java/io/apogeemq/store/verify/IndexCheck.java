@@ -181,14 +181,33 @@ final class IndexCheck implements DerivedCheck {
         view = null;
         while (view == null && !left.isEmpty()) {
             Optional<IndexFileView> found = open(left.poll());
-            if (found.isPresent() && found.get().nextEntry() > 1) {
+            entry = found.isPresent() ? firstToCompare(found.get()) : 0;
+            if (found.isPresent() && found.get().nextEntry() > entry) {
                 view = found.get();
-                entry = 1;
-                meter.read((long) view.nextEntry() * 20);
+                meter.read((view.nextEntry() - entry + 1L) * 20);
             } else if (found.isPresent()) {
                 found.get().close();
             }
         }
+    }
+
+    /** Passes the entries of records that an earlier verification has compared. */
+    private int firstToCompare(IndexFileView file) {
+        int low = 1;
+        int high = source.from() > 0 ? file.nextEntry() : low;
+        try {
+            while (low < high) {
+                int middle = (low + high) >>> 1;
+                if (file.physicalOffset(middle) < source.from()) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+            }
+        } catch (IOException e) {
+            damaged(file.path(), "read error: " + e.getMessage());
+        }
+        return low;
     }
 
     private void lacks(DispatchRecord record) {

@@ -100,6 +100,14 @@ final class LightQueueCheck implements DerivedCheck {
         return Accepted.NOTHING_TO_DO;
     }
 
+    /** Passes one entry that an earlier verification has compared, if there is one. Entries can't be searched. */
+    boolean passEarlier() throws IOException {
+        boolean isEarlier =
+                source.from() > 0 && hasNext() && next.entry().physicalOffset() < source.from();
+        next = isEarlier ? null : next;
+        return isEarlier;
+    }
+
     private boolean hasNext() throws IOException {
         if (next == null && walk != null && walk.hasNext()) {
             long position = walk.position();

@@ -48,13 +48,14 @@ public record OpenStore(
         requireNonNull(dispatched, "dispatched");
     }
 
-    /** A view of the current content. */
-    VerifySource now() throws IOException {
-        return new Moment(this, dispatched.getAsLong(), TopicSettings.read(files, layout));
+    /** A view of the current content, from the start of a log file on. */
+    VerifySource now(long from) throws IOException {
+        long limit = dispatched.getAsLong();
+        return new Moment(this, from <= limit ? from : 0, limit, TopicSettings.read(files, layout));
     }
 
     /** The store up to the last dispatched record at one moment. */
-    private record Moment(OpenStore store, long limit, TopicSettings topics)
+    private record Moment(OpenStore store, long from, long limit, TopicSettings topics)
             implements VerifySource {
 
         @Override
@@ -68,7 +69,7 @@ public record OpenStore(
 
         @Override
         public long logMin() {
-            return store.commitLog.minOffset();
+            return Math.max(from, store.commitLog.minOffset());
         }
 
         @Override
@@ -135,6 +136,11 @@ public record OpenStore(
         @Override
         public long maxOffset() {
             return queue.maxOffset();
+        }
+
+        @Override
+        public long firstFrom(long physicalOffset) throws IOException {
+            return queue.firstKept(physicalOffset, minOffset(), maxOffset());
         }
 
         @Override

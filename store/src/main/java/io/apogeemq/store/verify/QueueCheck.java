@@ -285,6 +285,9 @@ final class QueueCheck implements DerivedCheck {
 
     /** Checks one window of entries; false when there are no more. */
     private boolean sweep(QueueView view) throws IOException {
+        if (source.from() > 0 && at == view.minOffset()) {
+            at = view.firstFrom(source.from());
+        }
         if (at >= swept.first() && at < swept.next()) {
             at = swept.next(); // those were compared with their records
         }

@@ -26,6 +26,11 @@ interface QueueView {
     /** End offset, exclusive. */
     long maxOffset();
 
+    /** A queue offset before which all records lie below a physical offset. */
+    default long firstFrom(long physicalOffset) throws IOException {
+        return minOffset();
+    }
+
     /** The file that holds an entry. */
     Path fileOf(long queueOffset);
 

@@ -13,7 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies an open store: slowly at regular intervals, or immediately on request.
+ * Verifies an open store: slowly at regular intervals, or immediately on request. A regular
+ * verification goes on where an unfinished one has stopped.
  *
  * <p>Threads: runs on the loop {@code scrub}; any thread may request a verification or read the
  * status.
@@ -52,6 +53,10 @@ public final class Scrub implements AutoCloseable {
 
     // confined to the loop
     private StoreVerifier verifier; // null when none is under way
+    private final ScrubPosition position;
+    private boolean isRegular;
+    private long limit; // physical offset
+    private long leftOutBytes; // behind the limit
     private Findings findings;
     private ReadMeter meter;
     private long bytesPerSecond;
@@ -71,6 +76,7 @@ public final class Scrub implements AutoCloseable {
         this.delayLevels = delayLevels;
         this.config = config;
         this.clock = clock;
+        this.position = new ScrubPosition(store);
         long first = Math.min(config.interval().toNanos(), FIRST_AFTER.toNanos());
         this.nextNanos = clock.nanoTime() + first;
         this.loop =
@@ -124,7 +130,7 @@ public final class Scrub implements AutoCloseable {
         }
         long rate = requestedRate.getAndSet(NO_REQUEST);
         if (rate != NO_REQUEST) {
-            begin(now, rate);
+            begin(now, rate, false);
         } else if (verifier == null) {
             if (!config.isEnabled()) {
                 return Loop.UNTIL_WOKEN;
@@ -132,17 +138,19 @@ public final class Scrub implements AutoCloseable {
             if (now < nextNanos) {
                 return nextNanos - now;
             }
-            begin(now, config.bytesPerSecond());
+            begin(now, config.bytesPerSecond(), true);
             spread();
         }
         return verifier == null ? 0 : goOn(now);
     }
 
-    private void begin(long now, long rate) {
+    private void begin(long now, long rate, boolean regular) {
         if (verifier != null) {
             end(false, "another one was requested");
         }
         runs++;
+        isRegular = regular;
+        leftOutBytes = 0;
         bytesPerSecond = rate;
         beganNanos = now;
         dueNanos = now;
@@ -152,14 +160,13 @@ public final class Scrub implements AutoCloseable {
         meter = new ReadMeter();
         publish(true, false, ""); // a request that comes while this one waits gets the next number
         try {
+            long written = store.commitLog().writtenOffset();
+            VerifySource source = store.now(isRegular ? position.read() : 0);
+            limit = source.limit();
+            leftOutBytes = Math.max(0, written - limit);
             verifier =
                     StoreVerifier.of(
-                            store.now(),
-                            store.files(),
-                            store.layout(),
-                            delayLevels,
-                            findings,
-                            meter);
+                            source, store.files(), store.layout(), delayLevels, findings, meter);
             publish(true, false, "");
         } catch (IOException e) {
             failed(e);
@@ -192,8 +199,14 @@ public final class Scrub implements AutoCloseable {
                 dueNanos = beganNanos + (long) (meter.bytes() * 1e9 / bytesPerSecond);
             }
             if (!hasMore) {
-                end(true, "");
+                position.clear();
+                end(leftOutBytes == 0, leftOutBytes == 0 ? "" : leftOut());
                 return 0;
+            }
+            // Findings end with the open store, so the next verification has to meet the damage
+            // again.
+            if (isRegular && findings.damages() == 0) {
+                position.advance(verifier.logPosition());
             }
             publish(true, false, "");
             return Math.max(0, dueNanos - clock.nanoTime());
@@ -201,6 +214,14 @@ public final class Scrub implements AutoCloseable {
             failed(e);
             return 0;
         }
+    }
+
+    private String leftOut() {
+        return "it left out the last "
+                + leftOutBytes
+                + " bytes of the log, from offset '"
+                + limit
+                + "' on, which were not in the queues yet: run it again";
     }
 
     private void failed(IOException cause) {
@@ -256,7 +277,7 @@ public final class Scrub implements AutoCloseable {
                         beganMillis,
                         isRunning ? 0 : clock.millis(),
                         progress.logBytes(),
-                        progress.logBytesTotal(),
+                        progress.logBytesTotal() + leftOutBytes,
                         progress.records(),
                         findings.damages(),
                         findings.notes(),

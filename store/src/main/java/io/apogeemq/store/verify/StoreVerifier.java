@@ -50,6 +50,7 @@ public final class StoreVerifier implements AutoCloseable {
     private final LogPeek peek;
     private final QueueCheck queues;
     private final IndexCheck index;
+    private final LightQueueCheck light;
     private final List<DerivedCheck> checks;
     private final Dispatcher dispatcher;
     private final LogWalk walk;
@@ -78,14 +79,18 @@ public final class StoreVerifier implements AutoCloseable {
         this.peek = new LogPeek(files, log, new RecordScanner(() -> checksumsFrom), meter::read);
         this.queues = new QueueCheck(source, files, layout, findings, peek, meter);
         this.index = new IndexCheck(files, layout.indexDir(), source, findings, meter);
-        this.checks =
-                List.of(queues, index, new LightQueueCheck(files, layout, source, findings, meter));
+        this.light = new LightQueueCheck(files, layout, source, findings, meter);
+        this.checks = List.of(queues, index, light);
         this.dispatcher = new Dispatcher(List.copyOf(checks), delayLevels, () -> checksumsFrom);
         this.walk =
                 new LogWalk(
                         files,
                         log,
-                        LogWalk.Range.upTo(source.limit()),
+                        new LogWalk.Range(
+                                source.from(),
+                                source.limit(),
+                                false,
+                                LogWalk.Range.ALL.zerosAtEnd()),
                         dispatcher.scanner(),
                         queues::isStale,
                         meter::read);
@@ -167,7 +172,9 @@ public final class StoreVerifier implements AutoCloseable {
         long stop = meter.bytes() + 1; // until something was read
         try {
             while (phase == Phase.LOG && meter.bytes() < stop) {
-                stepRecord();
+                if (!light.passEarlier()) {
+                    stepRecord();
+                }
             }
         } catch (LogFileGone e) {
             walk.passByFile(e.file()); // the file has expired
@@ -270,6 +277,11 @@ public final class StoreVerifier implements AutoCloseable {
         long last = log.isEmpty() ? 0 : log.get(log.size() - 1).endOffset();
         long total = Math.min(last, source.limit()) - begin;
         progress = new Progress(phase, walk.position() - begin, total, records);
+    }
+
+    /** The physical offset that it has reached. */
+    long logPosition() {
+        return walk.position();
     }
 
     /** Current progress. Any thread. */

@@ -20,7 +20,12 @@ interface VerifySource {
      */
     long limit();
 
-    /** Start offset of the log. */
+    /** The start of the first log file to verify; 0 for all. */
+    default long from() {
+        return 0;
+    }
+
+    /** Start offset of the log, or {@link #from} if that is higher. */
     long logMin();
 
     /** Whether the queues of a topic were deleted after this record. */

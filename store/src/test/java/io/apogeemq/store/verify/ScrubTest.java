@@ -86,6 +86,23 @@ class ScrubTest {
         }
     }
 
+    @Test
+    void saysWhatItLeavesOutWhileTheDispatchStalls() {
+        try (MessageStore store = open(config(directory))) {
+            fill(store, 10);
+            long end = store.offsets().max();
+            store.limitConfirmed(end);
+            append(store, "t0", 0, "not dispatched");
+
+            ScrubStatus status = verify(store);
+
+            assertFalse(status.isComplete());
+            assertEquals(end, status.logBytes());
+            assertEquals(store.offsets().max(), status.logBytesTotal());
+            assertTrue(status.problem().contains("from offset '" + end + "'"), status.problem());
+        }
+    }
+
     /** Consumers who filter by tag never get to the record, so that reading does not reveal it. */
     @Test
     void restoresTheTagOfAQueueEntry() throws Exception {
