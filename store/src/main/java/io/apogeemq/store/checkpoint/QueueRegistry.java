@@ -126,6 +126,13 @@ public final class QueueRegistry {
             deletedTopics = List.copyOf(deletedTopics);
         }
 
+        /** The entries of all records below this physical offset were flushed. */
+        public long onDiskBelow() {
+            return queues.stream()
+                    .mapToLong(Queue::dirtyFrom)
+                    .reduce(asOfPhysicalOffset, Math::min);
+        }
+
         /** Only the next offset of every queue. */
         public List<Queue> numbers() {
             return queues.stream()

@@ -208,7 +208,7 @@ public final class ClosedStore {
         StoreCheckpoint checkpoint = StoreCheckpoint.read(files, layout.checkpointFile());
         StoreCheckpoint.Found found = checkpoint.found();
         if (found.flushedOffset() > logEnd) {
-            // The offset of the queues stays: they are loaded up to there, and then truncated.
+            // The offset of the queues stays: it tells the next start that they must be truncated.
             checkpoint.write(
                     found.logTimestamp(), found.queuesTimestamp(), logEnd, found.queuesOffset());
         }

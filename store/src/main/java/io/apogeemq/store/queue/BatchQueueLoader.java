@@ -10,9 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,21 +32,20 @@ final class BatchQueueLoader {
     private final LastStop stop;
     private final LogView logView;
     private final LogReplay replay;
-    private final Map<String, QueueRegistry.Queue> registered = new HashMap<>();
+    private final KnownQueues knownQueues;
 
     BatchQueueLoader(
             StoreFiles files,
             QueueFiles queueFiles,
             LastStop stop,
-            QueueRegistry.Content registry,
+            KnownQueues knownQueues,
             LogView logView) {
         this.files = files;
         this.queueFiles = queueFiles;
         this.stop = stop;
         this.logView = logView;
         this.replay = logView.replay();
-        registry.queues()
-                .forEach(queue -> registered.put(queue.topic() + '/' + queue.queueId(), queue));
+        this.knownQueues = knownQueues;
     }
 
     List<Found> load(Path root) throws IOException {
@@ -86,6 +83,8 @@ final class BatchQueueLoader {
             return anew(topic, queueId, directory, segments, isDamaged || first > 0);
         }
         BatchUnit last = units.get(end - 1);
+        QueueRegistry.Queue known = knownQueues.of(topic, queueId);
+        isDamaged |= knownQueues.expectsEntryAt(known, last.end()) && !units.get(end).follows(last);
         boolean hasMore =
                 end < limit
                         && !units.get(end)
@@ -98,8 +97,11 @@ final class BatchQueueLoader {
         if (isCut) {
             cut(segments, end, fileBytes);
         }
+        boolean isWhole = knownQueues.knowsLengths() && last.end() >= known.nextOffset();
         long missingFrom =
-                isDamaged ? Math.max(last.physicalOffset(), stop.logMinOffset()) : COMPLETE;
+                isDamaged && !isWhole
+                        ? Math.max(last.physicalOffset(), stop.logMinOffset())
+                        : COMPLETE;
         boolean isOnDisk = !isCut && stop.forcedBelow() >= stop.writtenBelow();
         long dirtyFrom =
                 isOnDisk ? QueueRegistry.Queue.ON_DISK : Math.min(stop.forcedBelow(), missingFrom);
@@ -169,9 +171,8 @@ final class BatchQueueLoader {
     private boolean lacksFront(String topic, int queueId, UnitFiles units, long first)
             throws IOException {
         BatchUnit unit = units.get(first);
-        QueueRegistry.Queue known = registered.get(topic + '/' + queueId);
+        QueueRegistry.Queue known = knownQueues.of(topic, queueId);
         return first > 0
-                && known != null
                 && known.hasFiles()
                 && known.minOffset() < unit.base()
                 && known.firstPhysicalOffset() >= stop.logMinOffset();
@@ -181,14 +182,14 @@ final class BatchQueueLoader {
     private Found anew(
             String topic, int queueId, Path directory, List<Path> segments, boolean isDamaged)
             throws IOException {
+        long missingFrom = isDamaged ? knownQueues.rebuildFrom(topic, queueId) : COMPLETE;
         if (isDamaged) {
             log.warn(
                     "queue files are inconsistent, rebuilding them from the log dir={}", directory);
-            logView.distrustQueues();
+            logView.distrustQueues(missingFrom);
         }
         int fileBytes = isDamaged ? UnitFiles.USUAL_FILE_BYTES : fileBytes(segments);
         queueFiles.delete(directory, segments);
-        long missingFrom = isDamaged ? stop.logMinOffset() : COMPLETE;
         var queue =
                 new QueueLoader.Loaded(
                         topic,

@@ -135,16 +135,18 @@ public final class ConsumeQueueTable implements DerivedStore {
     @Override
     public long load(LastStop stop) throws IOException {
         files.deleteTree(layout.batchEntriesDir());
+        KnownQueues known = new KnownQueues(registered, stop, logView, loadedAs == null);
         loadedAs = stop;
         QueueLoader loader =
-                new QueueLoader(files, layout, config.fileBytes(), stop, registered, logView);
+                new QueueLoader(files, layout, config.fileBytes(), stop, known, logView);
         List<QueueLoader.Loaded> loaded = loader.load();
         if (loader.hasBroken()) {
-            logView.distrustQueues();
+            logView.distrustQueues(
+                    loaded.stream().mapToLong(QueueLoader.Loaded::missingFrom).min().orElseThrow());
             loader.removeBroken();
         }
         List<BatchQueueLoader.Found> packed =
-                new BatchQueueLoader(files, queueFiles, stop, registered, logView)
+                new BatchQueueLoader(files, queueFiles, stop, known, logView)
                         .load(layout.batchConsumeQueueDir());
         boolean hasNone = loaded.isEmpty() && (packed.isEmpty() || !stop.isOurs());
         long from = hasNone ? stop.logMinOffset() : stop.writtenBelow();
@@ -170,9 +172,9 @@ public final class ConsumeQueueTable implements DerivedStore {
         }
         dirty.sort();
         finishDeletions();
-        if (registered.asOfPhysicalOffset() <= stop.writtenBelow()) {
+        if (known.knowsLengths() || registered.asOfPhysicalOffset() <= stop.writtenBelow()) {
             // else it counts entries that come again from the log anyway
-            from = Math.min(from, shortQueues(stop.logMinOffset(), from));
+            from = Math.min(from, shortQueues(known, stop.logMinOffset(), from));
         }
         completeBelow = from;
         return from;
@@ -246,10 +248,10 @@ public final class ConsumeQueueTable implements DerivedStore {
     }
 
     /** Offset from which the log must be replayed for queues that are shorter than registered. */
-    private long shortQueues(long min, long otherwise) throws IOException {
+    private long shortQueues(KnownQueues knownQueues, long min, long otherwise) throws IOException {
         long from = otherwise;
         EntryBuffer last = new EntryBuffer(1);
-        for (QueueRegistry.Queue known : registered.queues()) {
+        for (QueueRegistry.Queue known : knownQueues.all()) {
             Optional<ConsumeQueue> queue = find(known.topic(), known.queueId());
             long max = queue.map(ConsumeQueue::maxOffset).orElse(0L);
             if (max < known.maxOffset()) {
@@ -265,7 +267,10 @@ public final class ConsumeQueueTable implements DerivedStore {
                     queue.orElseThrow().readOne(max - 1, last);
                 }
                 boolean hasEntries = max > 0 && last.physicalOffset(0) >= min;
-                long missingFrom = hasEntries ? last.physicalOffset(0) : min;
+                long missingFrom =
+                        hasEntries
+                                ? last.physicalOffset(0)
+                                : knownQueues.rebuildFrom(known.topic(), known.queueId());
                 // Mark it dirty again: replayed entries are not flushed.
                 queue.ifPresent(shortQueue -> dirty.add(shortQueue, missingFrom));
                 from = Math.min(from, missingFrom);

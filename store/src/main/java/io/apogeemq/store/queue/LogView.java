@@ -20,9 +20,9 @@ public interface LogView {
     LogReplay replay();
 
     /**
-     * Lets the next start read the log from its beginning if this one ends before the next
+     * Lets the next start read the log from an offset on if this one ends before the next
      * checkpoint, because queue files are about to be deleted. Called by the opening thread; does
      * nothing without a checkpoint.
      */
-    default void distrustQueues() throws IOException {}
+    default void distrustQueues(long fromPhysicalOffset) throws IOException {}
 }

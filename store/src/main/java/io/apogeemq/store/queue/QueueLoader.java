@@ -51,13 +51,14 @@ public final class QueueLoader {
     private final LastStop stop;
     private final Map<String, List<QueueRegistry.Queue>> registered;
     private final boolean isRegistryTrue;
-    private final boolean knowsLengths;
+    private final KnownQueues knownQueues;
     private final LogView logView;
     private final Set<Path> broken; // inconsistent queue files
     private final QueueSegment segment;
     private final ByteBuffer entry = ByteBuffer.allocate(ConsumeQueueEntry.BYTES);
     private boolean isDamaged; // whether the current queue has a damaged entry
     private long missingFrom = COMPLETE; // of the current segment
+    private long firstNewer; // of the current queue: its first entry that is too new to be trusted
     private int keptOfLast; // first kept entry of the current segment
     private long lastPhysicalOffset; // in the last entry of the current segment
     private int lastRecordBytes; // the same entry
@@ -88,28 +89,25 @@ public final class QueueLoader {
     }
 
     /**
-     * @param registered lengths of the queues at the last clean stop
      * @param logView to check entries against the log
      */
-    public QueueLoader(
+    QueueLoader(
             StoreFiles files,
             StoreLayout layout,
             int fileBytes,
             LastStop stop,
-            QueueRegistry.Content registered,
+            KnownQueues knownQueues,
             LogView logView) {
         this.files = files;
         this.layout = layout;
         this.fileBytes = fileBytes;
         this.stop = stop;
         this.registered = new HashMap<>();
-        for (QueueRegistry.Queue queue : registered.queues()) {
+        for (QueueRegistry.Queue queue : knownQueues.all()) {
             this.registered.computeIfAbsent(queue.topic(), t -> new ArrayList<>()).add(queue);
         }
-        this.knowsLengths =
-                registered.asOfPhysicalOffset() > 0
-                        && registered.asOfPhysicalOffset() == stop.writtenBelow();
-        this.isRegistryTrue = stop.isClean() && knowsLengths;
+        this.knownQueues = knownQueues;
+        this.isRegistryTrue = stop.isClean() && knownQueues.isCurrent();
         this.logView = logView;
         this.broken = ConcurrentHashMap.newKeySet();
         this.segment = new QueueSegment(stop.logMinOffset(), stop.writtenBelow());
@@ -123,7 +121,7 @@ public final class QueueLoader {
         this.stop = other.stop;
         this.registered = other.registered;
         this.isRegistryTrue = other.isRegistryTrue;
-        this.knowsLengths = other.knowsLengths;
+        this.knownQueues = other.knownQueues;
         this.logView = other.logView;
         this.broken = other.broken;
         this.segment = new QueueSegment(stop.logMinOffset(), stop.writtenBelow());
@@ -299,26 +297,29 @@ public final class QueueLoader {
                 log.warn("not a file of the store, ignored file={}", directory.resolve(name));
             }
         }
-        if (!areConsistent(segments)) {
-            return broken(topic, queueId, directory, segments);
-        }
         isDamaged = false;
+        firstNewer = UNKNOWN;
         for (int index = segments.size() - 1; index >= 0; index--) {
-            int end = trustedEntries(topic, queueId, segments.get(index), known);
-            if (end == TOO_LONG) {
+            int end = trustedEntries(topic, queueId, segments.get(index));
+            // Later files were never flushed, so a power cut may have left them in any state.
+            if (end == TOO_LONG || (end > 0 && !areConsistent(segments.subList(0, index + 1)))) {
                 return broken(topic, queueId, directory, segments);
             }
             if (end > 0) {
                 boolean hadMore = index + 1 < segments.size();
                 removeFrom(segments, index + 1);
                 long max = firstEntry(segments.get(index)) + end;
-                if (isOfAnotherQueue(topic, queueId, max, known)) {
+                if (isOfAnotherQueue(topic, queueId, max)) {
                     return broken(topic, queueId, directory, segments.subList(0, index + 1));
                 }
                 List<Path> left = segments.subList(0, index + 1);
                 long min = findMin(topic, queueId, left, max, known);
                 if (min == UNKNOWN) {
                     return broken(topic, queueId, directory, left);
+                }
+                if (max != firstNewer
+                        && knownQueues.expectsEntryAt(knownQueues.of(topic, queueId), max)) {
+                    missingFrom = Math.max(lastPhysicalOffset, stop.logMinOffset());
                 }
                 boolean changed = hadMore || missingFrom != COMPLETE || stop.mayHaveLost();
                 return found(topic, queueId, min, max, changed, known);
@@ -335,24 +336,15 @@ public final class QueueLoader {
         removeFrom(segments, kept); // the kept file was truncated if it may be stale
         boolean changed = segments.size() > kept || kept > 0 && stop.mayHaveLost();
         long dirtyFrom = changed ? stop.forcedBelow() : QueueRegistry.Queue.ON_DISK;
-        long missing = begins && !isDamaged ? COMPLETE : stop.logMinOffset();
+        long missing = begins && !isDamaged ? COMPLETE : knownQueues.rebuildFrom(topic, queueId);
         return new Loaded(topic, queueId, 0, 0, 0, 0, Math.min(dirtyFrom, missing), missing);
     }
 
     /** Whether the last entry differs from the registered one and the log does not confirm it. */
-    private boolean isOfAnotherQueue(
-            String topic, int queueId, long max, List<QueueRegistry.Queue> known) {
-        if (!knowsLengths) {
-            return false;
-        }
-        for (QueueRegistry.Queue queue : known) {
-            if (queue.queueId() == queueId
-                    && queue.maxOffset() == max
-                    && queue.lastPhysicalOffset() == lastPhysicalOffset) {
-                return false;
-            }
-        }
-        return !logView.confirms(topic, queueId, max - 1, lastPhysicalOffset, lastRecordBytes);
+    private boolean isOfAnotherQueue(String topic, int queueId, long max) {
+        return knownQueues.knowsLengths()
+                && !knownQueues.vouchesFor(knownQueues.of(topic, queueId), max, lastPhysicalOffset)
+                && !logView.confirms(topic, queueId, max - 1, lastPhysicalOffset, lastRecordBytes);
     }
 
     /**
@@ -368,7 +360,11 @@ public final class QueueLoader {
             throws IOException {
         Optional<QueueRegistry.Queue> before =
                 known.stream()
-                        .filter(q -> knowsLengths && q.queueId() == queueId && q.hasFiles())
+                        .filter(
+                                q ->
+                                        knownQueues.knowsLengths()
+                                                && q.queueId() == queueId
+                                                && q.hasFiles())
                         .findFirst();
         boolean isBeforeKept =
                 before.isPresent()
@@ -429,7 +425,8 @@ public final class QueueLoader {
     private Loaded broken(String topic, int queueId, Path directory, List<Path> segments) {
         log.warn("queue files are inconsistent, rebuilding them from the log dir={}", directory);
         broken.addAll(segments);
-        return new Loaded(topic, queueId, 0, 0, 0, 0, stop.logMinOffset(), stop.logMinOffset());
+        long from = knownQueues.rebuildFrom(topic, queueId);
+        return new Loaded(topic, queueId, 0, 0, 0, 0, from, from);
     }
 
     /**
@@ -502,16 +499,15 @@ public final class QueueLoader {
     }
 
     /** Number of trusted entries in a file. Truncates later ones if they may be stale. */
-    private int trustedEntries(
-            String topic, int queueId, Path path, List<QueueRegistry.Queue> known)
-            throws IOException {
+    private int trustedEntries(String topic, int queueId, Path path) throws IOException {
+        QueueRegistry.Queue known = knownQueues.of(topic, queueId);
         try (StoreFile file = files.open(path)) {
             long length = file.length();
             if (length > fileBytes) {
                 return TOO_LONG;
             }
             segment.lookAt(file, fileBytes / ConsumeQueueEntry.BYTES);
-            int knownEnd = knownEnd(queueId, firstEntry(path), length, known);
+            int knownEnd = knownEnd(known, firstEntry(path), length);
             if (knownEnd > 0 && stop.mayHaveLost() && hasLostTag(file, knownEnd - 1)) {
                 knownEnd = 0;
             }
@@ -526,8 +522,19 @@ public final class QueueLoader {
                         path,
                         end);
             }
-            if (knownEnd == 0 && knowsLengths && end > 0) {
+            boolean isUnexpected =
+                    knownQueues.isCurrent()
+                            || knownQueues.knowsLastEntry(known)
+                            || (knownQueues.knowsLengths()
+                                    && (long) end * ConsumeQueueEntry.BYTES > length);
+            if (knownEnd == 0 && isUnexpected && end > 0) {
                 end--; // the last one may be partly damaged too
+            }
+            if (knownQueues.expectsEntryAt(known, firstEntry(path) + end)
+                    && end < fileBytes / ConsumeQueueEntry.BYTES
+                    && segment.physicalOffset(end) >= stop.writtenBelow()
+                    && segment.physicalOffset(end) <= known.lastPhysicalOffset()) {
+                firstNewer = firstEntry(path) + end;
             }
             boolean hasMarksOnly = end > 0 && segment.isFront(end - 1);
             if (hasMarksOnly) {
@@ -561,20 +568,18 @@ public final class QueueLoader {
      * End of the queue in a file according to the registry, if the last entry still matches; else
      * 0.
      */
-    private int knownEnd(int queueId, long first, long fileLength, List<QueueRegistry.Queue> known)
+    private int knownEnd(QueueRegistry.Queue known, long first, long fileLength)
             throws IOException {
-        for (QueueRegistry.Queue queue : known) {
-            long end = queue.maxOffset() - first;
-            if (knowsLengths
-                    && queue.queueId() == queueId
-                    && end > 0
-                    && end * ConsumeQueueEntry.BYTES <= fileLength
-                    && segment.isTrusted((int) end - 1)
-                    && segment.physicalOffset(end - 1) == queue.lastPhysicalOffset()) {
-                return (int) end;
-            }
-        }
-        return 0;
+        long end = (known.hasFiles() ? known.maxOffset() : known.nextOffset()) - first;
+        boolean isExact = knownQueues.knowsLastEntry(known) || first + end == known.nextOffset();
+        return isExact
+                        && end > 0
+                        && end * ConsumeQueueEntry.BYTES <= fileLength
+                        && segment.isTrusted((int) end - 1)
+                        && knownQueues.vouchesFor(
+                                known, first + end, segment.physicalOffset(end - 1))
+                ? (int) end
+                : 0;
     }
 
     private void noteLast(int end) throws IOException {
@@ -603,10 +608,14 @@ public final class QueueLoader {
      */
     private boolean isTorn(String topic, int queueId, long first, int index) throws IOException {
         int recordBytes = segment.recordBytes(index);
-        return isInTwoSectors(index)
-                && recordBytes != ConsumeQueueEntry.NO_MESSAGE
-                && !logView.confirms(
-                        topic, queueId, first + index, segment.physicalOffset(index), recordBytes);
+        long physicalOffset = segment.physicalOffset(index);
+        if (!isInTwoSectors(index) || recordBytes == ConsumeQueueEntry.NO_MESSAGE) {
+            return false;
+        }
+        return physicalOffset < stop.logMinOffset()
+                ? !knownQueues.vouchesFor(
+                        knownQueues.of(topic, queueId), first + index + 1, physicalOffset)
+                : !logView.confirms(topic, queueId, first + index, physicalOffset, recordBytes);
     }
 
     /** Whether only the first of an entry's two sectors was written. It then points to its record all the same. */

@@ -9,6 +9,7 @@ import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,6 +113,18 @@ final class LogFiles {
         return segments.find(physicalOffset)
                 .map(file -> probe.storeTimestamp(file, physicalOffset, -1))
                 .orElse(-1L);
+    }
+
+    /** Whether no record begins at an offset, and no file follows. */
+    static boolean isEmptyAt(MappedFileQueue segments, long physicalOffset) {
+        MappedFile last = segments.last();
+        long at = physicalOffset - last.firstOffset();
+        if (at < 0 || at > last.fileBytes() - Long.BYTES) {
+            return at >= 0;
+        }
+        ByteBuffer lengthAndMagic = ByteBuffer.allocate(Long.BYTES);
+        return last.isReadable((int) at, (int) at + Long.BYTES, lengthAndMagic)
+                && lengthAndMagic.getLong(0) == 0;
     }
 
     private List<Path> dropEmptyTail(List<Path> segments) throws IOException {

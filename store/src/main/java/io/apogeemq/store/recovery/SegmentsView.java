@@ -39,8 +39,8 @@ final class SegmentsView implements LogView {
     }
 
     @Override
-    public void distrustQueues() throws IOException {
-        checkpoint.distrustQueues(segments.minOffset());
+    public void distrustQueues(long fromPhysicalOffset) throws IOException {
+        checkpoint.distrustQueues(fromPhysicalOffset);
     }
 
     @Override

@@ -403,21 +403,18 @@ public final class StoreOpener {
             boolean sameCache) {
         long lengthsKnownBelow = registered.asOfPhysicalOffset();
         long min = segments.first().firstOffset();
-        boolean isCheckpointOutdated =
-                lengthsKnownBelow > (crashed ? found.queuesOffset() : found.flushedOffset());
-        if (!found.wasChanged() && isCheckpointOutdated) {
+        if (!found.wasChanged() && isOutdated(segments, found, registered, crashed)) {
             return new Plan(false, min, min, min);
         }
         if (found.isOurs()) {
-            long logEnd = segments.last().endOffset();
+            long logEnd = Math.min(segments.last().endOffset(), found.flushedOffset());
             long known = Math.min(found.queuesOffset(), lengthsKnownBelow);
             long forced = Math.max(min, Math.min(known, logEnd));
             // Data written but not flushed by a clean stop survives as long as the page cache.
             boolean isInFiles = !crashed && sameCache && lengthsKnownBelow == found.flushedOffset();
             long written =
                     isInFiles ? Math.max(forced, Math.min(lengthsKnownBelow, logEnd)) : forced;
-            long flushed = Math.min(found.flushedOffset(), logEnd);
-            return new Plan(!crashed, forced, written, Math.max(min, Math.min(written, flushed)));
+            return new Plan(!crashed, forced, written, written);
         }
         if (!crashed) {
             int index = Math.max(0, segments.fileCount() - PEER_FILES_CHECKED);
@@ -437,6 +434,25 @@ public final class StoreOpener {
             }
         }
         return new Plan(false, min, min, min);
+    }
+
+    /** Whether the checkpoint is missing or an older copy: the registry knows more of the log. */
+    private static boolean isOutdated(
+            MappedFileQueue segments,
+            StoreCheckpoint.Found found,
+            QueueRegistry.Content registered,
+            boolean crashed) {
+        if (registered.asOfPhysicalOffset() <= found.flushedOffset()) {
+            return false;
+        }
+        // A truncation lowers the flushed offset before it cuts the log, and the next start lowers
+        // the other.
+        boolean isTruncated =
+                crashed
+                        && found.isOurs()
+                        && (registered.onDiskBelow() <= found.queuesOffset()
+                                || LogFiles.isEmptyAt(segments, found.flushedOffset()));
+        return !isTruncated;
     }
 
     private static boolean isAllOnDisk(StoreCheckpoint.Found found) {
@@ -552,7 +568,8 @@ public final class StoreOpener {
         MappedFileQueue segments = before.segments();
         if (!plan.isClean() || end != found.flushedOffset()) {
             recovery.cut(end);
-            force(segments, plan.scanFrom(), end, before.lastStop().crashed());
+            long unflushedFrom = Math.max(plan.scanFrom(), Math.min(found.flushedOffset(), end));
+            force(segments, unflushedFrom, end, before.lastStop().crashed());
         }
         segments.last().assumeAllocated((int) (end - segments.last().firstOffset()));
         derived.timeSteps().truncate(end);

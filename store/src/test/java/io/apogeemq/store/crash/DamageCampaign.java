@@ -50,6 +50,7 @@ final class DamageCampaign {
         /** After it was closed once. */
         KILLED,
         NEVER_CLOSED,
+        KILLED_AT_ITS_START,
         POWER_CUT
     }
 
@@ -90,8 +91,11 @@ final class DamageCampaign {
             clock.advanceMillis(12_000); // everything gets to disk, and the checkpoint says so
             running.loops().takeTurns(random);
         }
-        if (shape == Shape.CLEANLY_CLOSED) {
+        if (shape == Shape.CLEANLY_CLOSED || shape == Shape.KILLED_AT_ITS_START) {
             driver.close();
+        }
+        if (shape == Shape.KILLED_AT_ITS_START) {
+            open(written);
         }
         driver.remembersWhatWasPromised();
         disk = shape == Shape.POWER_CUT ? written.afterPowerCut(seed) : written.afterKill(seed);

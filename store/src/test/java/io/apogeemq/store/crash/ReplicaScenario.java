@@ -243,6 +243,9 @@ final class ReplicaScenario {
         boolean isKill = random.nextInt(4) == 0;
         flushed = replica.store().flushed().value();
         SimulatedDisk disk = replica.disk();
+        if (!disk.isOff() && random.nextBoolean()) {
+            stopAndTruncate();
+        }
         disk.cutPower();
         while (true) {
             cuts++;
@@ -274,6 +277,20 @@ final class ReplicaScenario {
                 "the replica's log has a hole");
         reported = Math.min(reported, end);
         isPrefixOfMaster();
+    }
+
+    /** A stop that has no time to flush all queues. Then the replica drops some of what it has not reported. */
+    private void stopAndTruncate() throws IOException {
+        long end = Math.max(Math.max(reported, confirmedAtOpen), replica.store().offsets().min());
+        trace.say("stop, and truncate at " + end);
+        flushed = Math.min(flushed, end);
+        replica.disk().duringForce(() -> clock.advanceMillis(400));
+        try {
+            replica.store().close();
+            new ClosedStore(replicaConfig, replica.disk()).truncate(end);
+        } catch (PowerCut cut) {
+            trace.say("power cut in operation " + replica.disk().operations());
+        }
     }
 
     private void isPrefixOfMaster() {

@@ -154,6 +154,9 @@ final class StoreDriver {
     void close() {
         trace.say("close");
         long end = store.offsets().max();
+        if (messageNumber % 2 == 0) { // then there is no time to flush all queues
+            disk.duringForce(() -> clock.advanceMillis(400));
+        }
         store.close();
         Broken.unless(
                 store.flushed().value() == end && store.dispatched().value() == end,
