@@ -118,6 +118,9 @@ public final class CheckpointThread implements AutoCloseable {
             round();
             failing = false;
             trouble = "";
+            if (queues.isFarBehind()) {
+                return 0;
+            }
         } catch (IOException e) {
             trouble = "checkpoint can't be written, the next start takes longer: " + e;
             if (!failing) {

@@ -68,6 +68,11 @@ public interface DerivedStore extends DispatchTarget, AutoCloseable {
         return false;
     }
 
+    /** Whether it left so much that the next round should begin at once. */
+    default boolean isFarBehind() {
+        return false;
+    }
+
     /**
      * The last round of a clean stop, after the last record was accepted. What it does not flush is
      * at least written. If it throws, the stop is not a clean one.

@@ -165,15 +165,35 @@ final class BatchQueue extends ConsumeQueue {
 
     @Override
     public long firstKept(long physicalOffset, long from, long to) throws IOException {
+        return firstKept(physicalOffset, from, to, false);
+    }
+
+    /** The unit of the first message is not known, so all are searched. */
+    @Override
+    long firstKeptNearBegin(long physicalOffset, long from, long to) throws IOException {
+        return firstKept(physicalOffset, from, to, false);
+    }
+
+    @Override
+    long firstKeptNearEnd(long physicalOffset, long from, long to) throws IOException {
+        return firstKept(physicalOffset, from, to, true);
+    }
+
+    private long firstKept(long physicalOffset, long from, long to, boolean isNearEnd)
+            throws IOException {
         long begin = firstUnit;
         long end = endUnit;
-        long index = FirstKept.in(new UnitsOfLog(physicalOffset), begin, end);
+        UnitsOfLog all = new UnitsOfLog(physicalOffset);
+        long index = isNearEnd ? FirstKept.nearEnd(all, begin, end) : FirstKept.in(all, begin, end);
         if (index == end) {
             return to;
         }
-        BatchUnit unit = units.get(index);
+        BatchUnit unit = all.get(index);
         long found = unit.base();
-        BatchUnit before = index > begin ? units.get(index - 1) : unit;
+        BatchUnit before = index > begin ? all.get(index - 1) : unit;
+        if (isNearEnd && unit.follows(before)) { // the registry reads that unit next
+            cursors[freeCursor()] = new Cursor(index - 1, before.base(), before.end());
+        }
         if (!unit.follows(before) && !unit.isConfirmed(log.replay(), topic(), queueId())) {
             found = index > begin ? before.end() : from;
         }
@@ -182,6 +202,8 @@ final class BatchQueue extends ConsumeQueue {
 
     private final class UnitsOfLog implements FirstKept.Entries {
         private final long logMin;
+        private ByteBuffer block; // null: nothing was read
+        private long blockFirst;
 
         UnitsOfLog(long logMin) {
             this.logMin = logMin;
@@ -194,12 +216,20 @@ final class BatchQueue extends ConsumeQueue {
 
         @Override
         public long physicalOffset(long index) throws IOException {
-            return units.get(index).physicalOffset();
+            return get(index).physicalOffset();
         }
 
         @Override
         public int recordBytes(long index) throws IOException {
-            return units.get(index).recordBytes();
+            return get(index).recordBytes();
+        }
+
+        BatchUnit get(long index) throws IOException {
+            if (block == null || index < blockFirst || index >= blockFirst + UNITS_PER_READ) {
+                blockFirst = Math.max(0, index - UNITS_PER_READ / 2);
+                block = units.get(blockFirst, UNITS_PER_READ);
+            }
+            return BatchUnit.read(block, (int) (index - blockFirst) * BatchUnit.BYTES);
         }
     }
 

@@ -184,7 +184,10 @@ public sealed class ConsumeQueue permits BatchQueue {
     private void correctMinOffset(long logMin) {
         long first;
         try {
-            first = firstKept(logMin, minOffset, maxOffset);
+            long min = minOffset;
+            First known = this.first;
+            boolean isUntouched = known.queueOffset() == min && known.physicalOffset() >= logMin;
+            first = isUntouched ? min : firstKeptNearBegin(logMin, min, maxOffset);
         } catch (IOException e) {
             if (logMin <= minFor) {
                 return; // somebody else was faster, and the dead files are gone already
@@ -212,10 +215,27 @@ public sealed class ConsumeQueue permits BatchQueue {
         return FirstKept.in(new EntriesOfLog(physicalOffset), from, to);
     }
 
-    /** Reads single entries, for a log that begins at a given offset. */
+    long firstKeptNearBegin(long physicalOffset, long from, long to) throws IOException {
+        return FirstKept.nearBegin(new EntriesOfLog(physicalOffset), from, to);
+    }
+
+    long firstKeptNearEnd(long physicalOffset, long from, long to) throws IOException {
+        return FirstKept.nearEnd(new EntriesOfLog(physicalOffset), from, to);
+    }
+
+    private long storedPhysicalOffset(long queueOffset) throws IOException {
+        EntryBuffer entry = new EntryBuffer(1);
+        readStored(queueOffset, 1, entry);
+        return entry.physicalOffset(0);
+    }
+
+    /** Reads entries in small blocks, for a log that begins at a given offset. */
     private final class EntriesOfLog implements FirstKept.Entries {
-        private final EntryBuffer entry = new EntryBuffer(1);
+        private static final int BLOCK_ENTRIES = 64;
+
+        private final EntryBuffer block = new EntryBuffer(BLOCK_ENTRIES);
         private final long logMin;
+        private long blockFirst;
 
         EntriesOfLog(long logMin) {
             this.logMin = logMin;
@@ -228,14 +248,26 @@ public sealed class ConsumeQueue permits BatchQueue {
 
         @Override
         public long physicalOffset(long queueOffset) throws IOException {
-            readStored(queueOffset, 1, entry);
-            return entry.physicalOffset(0);
+            return block.physicalOffset(load(queueOffset));
         }
 
         @Override
         public int recordBytes(long queueOffset) throws IOException {
-            readStored(queueOffset, 1, entry);
-            return entry.recordBytes(0);
+            return block.recordBytes(load(queueOffset));
+        }
+
+        /** Returns the index in the block. An entry that is in memory costs no read. */
+        private int load(long queueOffset) throws IOException {
+            if (queueOffset < blockFirst || queueOffset >= blockFirst + block.count()) {
+                long inMemory = tail.firstOffset();
+                long lowest =
+                        queueOffset >= inMemory
+                                ? inMemory
+                                : files.fileOf(queueOffset) * files.entriesPerFile();
+                blockFirst = Math.max(lowest, queueOffset - BLOCK_ENTRIES / 2);
+                readStored(blockFirst, BLOCK_ENTRIES, block);
+            }
+            return (int) (queueOffset - blockFirst);
         }
 
         @Override
@@ -631,11 +663,11 @@ public sealed class ConsumeQueue permits BatchQueue {
         }
         long last = lastPhysicalOffset();
         if (last >= physicalOffset) {
-            end = firstKept(physicalOffset, min, end);
+            end = firstKeptNearEnd(physicalOffset, min, end);
             if (end == min) {
                 return QueueRegistry.Queue.without(topic, queueId, Math.max(min, numberedBelow));
             }
-            last = new EntriesOfLog(physicalOffset).physicalOffset(end - 1);
+            last = storedPhysicalOffset(end - 1);
         }
         return new QueueRegistry.Queue(
                 topic,
@@ -657,7 +689,7 @@ public sealed class ConsumeQueue permits BatchQueue {
     /** Physical offset in the first entry; read from a file only if it has changed. */
     private long firstPhysicalOffset(long min) throws IOException {
         if (first.queueOffset() != min) {
-            first = new First(min, min == maxOffset ? 0 : new EntriesOfLog(0).physicalOffset(min));
+            first = new First(min, min == maxOffset ? 0 : storedPhysicalOffset(min));
         }
         return first.physicalOffset();
     }

@@ -46,6 +46,12 @@ public final class ConsumeQueueTable implements DerivedStore {
     /** Queues wait for at most this many checkpoints, which is a minute by default. */
     private static final int ROUNDS_PER_FORCE = 12;
 
+    /** So many queues are written before the first is flushed: they share the work on the file system's journal. */
+    private static final int GROUP = 32;
+
+    /** The checkpoint and a stop wait for the end of a round. */
+    private static final long LONGEST_ROUND_NANOS = 1_000_000_000;
+
     /** Intact messages that have lost their entries, and the physical offsets between which they lie. */
     public record Displaced(String topic, long messages, long from, long to) {}
 
@@ -631,6 +637,15 @@ public final class ConsumeQueueTable implements DerivedStore {
         return isBehind;
     }
 
+    @Override
+    public boolean isFarBehind() {
+        return isFarBehind(dispatchedLastTime) && !hasForceFailed();
+    }
+
+    private boolean isFarBehind(long dispatchedBelow) {
+        return dispatchedBelow - onDiskBelow(dispatchedBelow) > config.mostUnforcedLogBytes();
+    }
+
     /**
      * Flushes as much as the time allows on close; the rest is written, and recorded in the
      * registry as not flushed.
@@ -653,10 +668,15 @@ public final class ConsumeQueueTable implements DerivedStore {
         List<ConsumeQueue> forced = new ArrayList<>();
         boolean hasTime = true;
         while (forced.size() < waiting && hasTime && !queueFiles.hasForceFailed()) {
+            if (forced.size() % GROUP == 0) {
+                writeOldest();
+            }
             DirtyQueues.Listed oldest = dirty.poll().orElseThrow();
             forceOut(oldest);
             forced.add(oldest.queue());
-            hasTime = clock.nanoTime() - start < budgetNanos;
+            hasTime =
+                    clock.nanoTime() - start
+                            < (isFarBehind(dispatchedBelow) ? LONGEST_ROUND_NANOS : budgetNanos);
         }
         for (ConsumeQueue queue : forcedLastTime) {
             queue.releaseTailIfIdle();
@@ -664,6 +684,17 @@ public final class ConsumeQueueTable implements DerivedStore {
         forcedLastTime = forced;
         isBehind = forced.size() < waiting;
         return dirty.completeBelow(dispatchedBelow);
+    }
+
+    private void writeOldest() throws IOException {
+        for (DirtyQueues.Listed listed : dirty.oldest(GROUP)) {
+            removal.lock();
+            try {
+                listed.queue().writeOut();
+            } finally {
+                removal.unlock();
+            }
+        }
     }
 
     private void forceOut(DirtyQueues.Listed oldest) throws IOException {

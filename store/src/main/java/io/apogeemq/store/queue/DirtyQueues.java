@@ -46,6 +46,16 @@ final class DirtyQueues {
         }
     }
 
+    /** The oldest queues, which stay listed. */
+    List<Listed> oldest(int count) {
+        lock.lock();
+        try {
+            return oldestFirst.stream().limit(count).toList();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     void putBack(Listed listed) {
         lock.lock();
         try {

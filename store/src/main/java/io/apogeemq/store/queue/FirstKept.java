@@ -44,6 +44,25 @@ final class FirstKept {
         return first;
     }
 
+    /** The same in steps that grow from the front, so that the cost depends only on how many are gone. */
+    static long nearBegin(Entries entries, long begin, long end) throws IOException {
+        long step = 1;
+        while (begin + step < end && !entries.isKept(begin + step)) {
+            step *= 2;
+        }
+        return in(entries, begin, Math.min(end, begin + step));
+    }
+
+    /** The same in steps that grow from the end, so that the cost depends only on how many are kept. */
+    static long nearEnd(Entries entries, long begin, long end) throws IOException {
+        long step = 1;
+        while (end - step > begin
+                && (entries.isKept(end - step) || isDamaged(entries, end - step))) {
+            step *= 2;
+        }
+        return in(entries, Math.max(begin, end - step - ENTRIES_CHECKED), end);
+    }
+
     private static boolean isDamaged(Entries entries, long index) throws IOException {
         return entries.recordBytes(index) <= 0 || entries.physicalOffset(index) < 0;
     }

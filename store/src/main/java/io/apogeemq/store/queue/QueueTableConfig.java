@@ -9,6 +9,7 @@ import java.time.Duration;
  * @param openFiles maximum number of open files
  * @param mostTailBytes maximum memory for the newest entries of all stores in the process
  * @param unforcedLogBytes while messages arrive, the queues are flushed when the log is this far ahead of them
+ * @param mostUnforcedLogBytes beyond this lag, they are flushed without pauses
  * @param busyForce maximum duration of a flush round while messages arrive
  * @param idleForce the same while none arrive
  * @param lastForce maximum duration of the flush when the store is closed
@@ -18,6 +19,7 @@ public record QueueTableConfig(
         int openFiles,
         long mostTailBytes,
         long unforcedLogBytes,
+        long mostUnforcedLogBytes,
         Duration busyForce,
         Duration idleForce,
         Duration lastForce) {
@@ -35,6 +37,7 @@ public record QueueTableConfig(
                 openFiles,
                 Math.min(MAX_TAIL_BYTES, Runtime.getRuntime().maxMemory() / TAILS_HEAP_DIVISOR),
                 logFileBytes / FORCES_PER_LOG_FILE,
+                2L * logFileBytes / FORCES_PER_LOG_FILE,
                 Duration.ofMillis(100),
                 Duration.ofMillis(30),
                 Duration.ofSeconds(1));

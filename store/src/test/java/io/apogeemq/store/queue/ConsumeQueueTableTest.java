@@ -60,6 +60,7 @@ class ConsumeQueueTableTest {
                         2,
                         MOST_TAIL_BYTES,
                         unforcedLogBytes,
+                        Long.MAX_VALUE,
                         Duration.ZERO,
                         Duration.ZERO,
                         Duration.ZERO),
