@@ -15,13 +15,13 @@ import java.util.Map;
  * <p>The registry is ahead of that part if a stop had no time to flush all queues, or the log was
  * truncated. A queue's first record behind the trusted part then tells its length.
  *
- * <p>Threads: immutable.
+ * <p>Threads: safe for those that load the queues.
  */
 final class KnownQueues {
     private record Key(String topic, int queueId) {}
 
     private final LastStop stop;
-    private final LogView log;
+    private final LogReplay replay; // guarded by this
     private final boolean isCurrent;
     private final boolean isAhead;
     private final boolean areFilesAsFound;
@@ -32,7 +32,7 @@ final class KnownQueues {
             QueueRegistry.Content registry, LastStop stop, LogView log, boolean areFilesAsFound) {
         long asOf = registry.asOfPhysicalOffset();
         this.stop = stop;
-        this.log = log;
+        this.replay = log.replay();
         this.areFilesAsFound = areFilesAsFound;
         this.isCurrent = asOf > 0 && asOf == stop.writtenBelow();
         this.isAhead =
@@ -50,7 +50,6 @@ final class KnownQueues {
         longer.values().removeIf(it -> !it.hasFiles() || knowsLastEntry(it));
         longer.forEach((key, queue) -> queues.put(key, atLeast(queue)));
         longer.keySet().removeIf(key -> !queues.get(key).hasFiles());
-        LogReplay replay = log.replay();
         for (long at = stop.writtenBelow(); at < asOf && !longer.isEmpty(); at = replay.next()) {
             DispatchRecord record = replay.record();
             if (replay.read(at, asOf) && record.isQueued()) {
@@ -129,7 +128,7 @@ final class KnownQueues {
     }
 
     /** From where the log must be replayed for a queue that has lost all its entries. */
-    long rebuildFrom(String topic, int queueId) {
+    synchronized long rebuildFrom(String topic, int queueId) {
         if (!knowsLengths()) {
             return stop.logMinOffset();
         }
@@ -138,7 +137,6 @@ final class KnownQueues {
             return stop.writtenBelow();
         }
         long first = queue.firstPhysicalOffset(); // may come from a damaged entry
-        LogReplay replay = log.replay();
         boolean isRight =
                 first >= stop.logMinOffset()
                         && first < stop.writtenBelow()
