@@ -43,7 +43,8 @@ final class AlignedCrc {
     /** The same for a buffer that threads share. Long ranges are copied too, which spares a slice. */
     int of(ByteBuffer bytes, int offset, int length) {
         if (bytes.hasArray()) {
-            return of(bytes.array(), bytes.arrayOffset() + offset, length);
+            int from = bytes.arrayOffset() + offset;
+            return of(bytes.array(), from, length);
         }
         crc.reset();
         if (length > MAX_COPIED_BYTES) {

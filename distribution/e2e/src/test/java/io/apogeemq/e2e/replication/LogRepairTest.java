@@ -84,6 +84,15 @@ class LogRepairTest {
         assertTrue(doctor().contains("has repaired"), this::doctor);
     }
 
+    @Test
+    void consumersGetAMessageThatIsDamagedWhileItsMasterRuns() throws Exception {
+        damage("a", 150);
+
+        assertEquals(sent, traffic.consume(300));
+
+        assertTrue(isIntact("a", 150));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aMasterFetchesTheEndThatItHadFlushedAndHasLost(boolean isShortened) throws Exception {
