@@ -102,6 +102,7 @@ class PreferredMasterTest {
     void aMachineThatFailsAgainWaitsLonger() {
         play(
                 (cluster, preferred) -> {
+                    cluster.pass(1); // both report the same log end, so the lower id wins twice
                     BrokerHost deputy = failOver(cluster, preferred);
                     cluster.pass(12);
                     assertTrue(cluster.isElected(preferred));
