@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -19,6 +22,7 @@ import io.apogeemq.store.crash.SimulatedDisk;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -243,6 +247,22 @@ class ReplicaTimersTest {
     }
 
     @Test
+    void aStandbyAndItsSlaveKeepAWheel() {
+        play(
+                () -> {
+                    Site standby = cluster.addStandby();
+                    timer(first, 200);
+
+                    Path units = BrokerHost.STORE.resolve("timerlog");
+                    for (BrokerHost member : standby.brokers) {
+                        cluster.await(
+                                member + " has the timer",
+                                () -> !member.disk().filesBelow(units).isEmpty());
+                    }
+                });
+    }
+
+    @Test
     void aSlaveWithoutTimersHasNoFilesForThem() {
         play(
                 () -> {
@@ -330,15 +350,31 @@ class ReplicaTimersTest {
         assertEquals(ResponseCode.SUCCESS, response.code(), response.remark());
     }
 
-    /** The last one must be neither early nor late. */
+    /** None is early, and those that are still to come are on time. */
     private void assertEachComesOnce(BrokerHost master) {
-        var last = dueMillis.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow();
-        cluster.pass((int) (last.getValue() - clock.millis()) / 1000 - 1);
-        assertFalse(cluster.queue(master).contains(last.getKey()), "it is early");
-        cluster.pass(3);
-        assertEquals(
-                dueMillis.keySet().stream().sorted().toList(),
-                cluster.queue(master).stream().filter(it -> it.startsWith("T")).sorted().toList());
+        long now = clock.millis();
+        cluster.pass((int) (Collections.max(dueMillis.values()) - now) / 1000 + 10);
+        var left = new HashMap<>(dueMillis);
+        for (MessageExt message : messages(master)) {
+            String name = Reader.nameOf(message);
+            if (name.startsWith("T")) {
+                assertTrue(left.containsKey(name), name + " is repeated or recalled");
+                long due = left.remove(name);
+                long late = message.storeTimestamp() - due;
+                assertTrue(late >= 0 && (due < now || late < 500), name + " is late by " + late);
+            }
+        }
+        assertEquals(Map.of(), left, "missing");
+    }
+
+    private List<MessageExt> messages(BrokerHost master) {
+        List<MessageExt> all = new ArrayList<>();
+        byte[] more;
+        do {
+            var pull = Reader.request(GroupName.TOOLS_CONSUMER, all.size(), 0);
+            more = cluster.call(master.address(), pull).orElseThrow().bodyBytes();
+        } while (all.addAll(RecordDecoder.decodeAll(more)));
+        return all;
     }
 
     private static void assertReadsLittle(BrokerHost broker, Predicate<String> threads) {

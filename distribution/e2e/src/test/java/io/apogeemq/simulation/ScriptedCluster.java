@@ -126,6 +126,13 @@ final class ScriptedCluster {
         return new SimulatedClient(application, network, requests, ConnectionListener.NONE);
     }
 
+    /** Starts a standby site with a master and a slave. */
+    Site addStandby() {
+        var pair = new Layout(Layout.Kind.SYNC_MASTER, 2, 1, false, false, false);
+        String active = NameServer.HOST + ':' + NameServer.PORT;
+        return new Site(time, network, pair, 2, List.of("standbyOf=" + active));
+    }
+
     RoutedClient newClient() {
         return new RoutedClient(time, network, new SimulatedProcess(time, network, "127.0.4.2"));
     }
