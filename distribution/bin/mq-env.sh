@@ -45,6 +45,7 @@ fi
 
 . "$BIN_DIR/jvm-options.sh"
 . "$BIN_DIR/jvm-memory.sh"
+. "$BIN_DIR/jvm-dumps.sh"
 
 state_dir=$APOGEE_HOME
 archive_dir=$APOGEE_HOME/lib
@@ -90,8 +91,10 @@ run_java() {
     if [ -e "$archive" ] && ! given_options | grep -Eq 'SharedArchiveFile|ArchiveClassesAtExit|-XX:AOT'; then
         set -- "-XX:SharedArchiveFile=$archive" "$@"
     fi
-    given_value -XX:HeapDumpPath >/dev/null || set -- "-XX:HeapDumpPath=$(dump_dir "$program" "$@")" "$@"
+    given_value -XX:HeapDumpPath >/dev/null || set -- "-XX:HeapDumpPath=$(dump_path "$program" "$@")" "$@"
+    given_value -XX:ErrorFile >/dev/null || set -- "-XX:ErrorFile=$(crash_dir)/hs_err_$program.log" "$@"
     if native_dir=$(other_native_dir); then
+        find "$native_dir" -name 'liblz4-java-*' -mmin +10 -exec rm -f {} + 2>/dev/null # each kill leaves a copy
         for property in java.io.tmpdir io.netty.native.workdir ZstdTempFolder; do
             given_value "-D$property" >/dev/null || set -- "-D$property=$native_dir" "$@"
         done
@@ -107,7 +110,7 @@ run_java() {
         $(limit_options "$(java_feature)") \
         $(unless_given "-XX:MaxDirectMemorySize=$direct" -Xss512k -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
             -XX:MetaspaceSize=96m -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
-            -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError) $initial_heap \
+            -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError -XX:-CreateCoredumpOnCrash) $initial_heap \
         ${JAVA_OPT:-} \
         "-Dapogeemq.home=$APOGEE_HOME" "-Dapogeemq.program=$program" \
         ${JAVA_OPT_EXT:-} $(collector_options "$collector") "$@"
@@ -126,18 +129,19 @@ replaced_classes() {
     esac
 }
 
-# dump_dir PROGRAM [argument ...]: prints a directory for a heap dump. The JVM takes a path that does not
-# exist as the dump's own name. Only the start of a server creates the directory.
-dump_dir() {
-    case "$* " in
-        mqadmin* | mqstore* | *' -'[hp]' '* | *' --help '* | *' --print'*) ;;
-        *) mkdir -p "$state_dir/logs" 2>/dev/null ;;
-    esac
-    if [ -d "$state_dir/logs" ]; then
+# dump_path PROGRAM [argument ...]: prints where a heap dump goes. Only the start of a server creates and tidies
+# the directory. Everything else gets a fixed name, which the JVM does not overwrite.
+dump_path() {
+    if starts_server "$@" && mkdir -p "$state_dir/logs" 2>/dev/null; then
+        (set +f && tidy_dumps "$state_dir/logs")
         echo "$state_dir/logs"
     else
-        echo .
+        echo "$(crash_dir)/$1.hprof"
     fi
+}
+
+crash_dir() {
+    if [ -d "$state_dir/logs" ] && [ -w "$state_dir/logs" ]; then echo "$state_dir/logs"; else echo .; fi
 }
 
 # run_sized PROGRAM MAIN [argument ...]: the same for a server whose memory grows with the machine or container.
