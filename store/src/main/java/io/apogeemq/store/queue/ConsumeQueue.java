@@ -186,7 +186,10 @@ public sealed class ConsumeQueue permits BatchQueue {
         try {
             long min = minOffset;
             First known = this.first;
-            boolean isUntouched = known.queueOffset() == min && known.physicalOffset() >= logMin;
+            boolean isUntouched =
+                    known.queueOffset() == min
+                            && known.physicalOffset() >= logMin
+                            && known.physicalOffset() <= lastPhysicalOffset();
             first = isUntouched ? min : firstKeptNearBegin(logMin, min, maxOffset);
         } catch (IOException e) {
             if (logMin <= minFor) {
@@ -216,7 +219,11 @@ public sealed class ConsumeQueue permits BatchQueue {
     }
 
     long firstKeptNearBegin(long physicalOffset, long from, long to) throws IOException {
-        return FirstKept.nearBegin(new EntriesOfLog(physicalOffset), from, to);
+        EntriesOfLog entries = new EntriesOfLog(physicalOffset);
+        long found = FirstKept.nearBegin(entries, from, to);
+        // An entry that points behind the log would end every later search too.
+        boolean isDamaged = found < to && entries.physicalOffset(found) > lastPhysicalOffset();
+        return isDamaged ? FirstKept.in(entries, from, to) : found;
     }
 
     long firstKeptNearEnd(long physicalOffset, long from, long to) throws IOException {

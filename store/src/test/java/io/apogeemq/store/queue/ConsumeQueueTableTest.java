@@ -25,6 +25,7 @@ class ConsumeQueueTableTest {
     private static final long RECORD_BYTES = 100;
 
     @TempDir Path root;
+    private long logMin;
 
     /** A round forces one queue, the least it may. */
     private ConsumeQueueTable table() {
@@ -43,7 +44,7 @@ class ConsumeQueueTableTest {
 
                     @Override
                     public long minOffset() {
-                        return 0;
+                        return logMin;
                     }
 
                     @Override
@@ -165,6 +166,28 @@ class ConsumeQueueTableTest {
                 for (int i = 0; i < 50; i++) {
                     assertEquals((i * QUEUES + queueId) * 100L, entries.physicalOffset(i));
                 }
+            }
+        }
+    }
+
+    @Test
+    void entriesThatPointBehindTheLogDoNotStopTheExpiry() throws IOException {
+        try (ConsumeQueueTable table = table()) {
+            ConsumeQueue queue = table.forAdding(null, "t", 0);
+            for (int i = 0; i < 100; i++) {
+                queue.add(i, i * RECORD_BYTES, (int) RECORD_BYTES, 0);
+            }
+            queue.letGoOfTail();
+            Path file = root.resolve("consumequeue/t/0/" + StoreLayout.segmentName(0));
+            byte[] bytes = Files.readAllBytes(file);
+            bytes[10 * ConsumeQueueEntry.BYTES] = 1;
+            bytes[11 * ConsumeQueueEntry.BYTES] = 1;
+            Files.write(file, bytes);
+
+            for (int expired : new int[] {10, 60}) {
+                logMin = expired * RECORD_BYTES;
+                assertEquals(expired, queue.minOffset());
+                assertEquals(expired, queue.registered(100).minOffset());
             }
         }
     }
