@@ -171,7 +171,7 @@ final class Round {
 
     void repeatOrVisit(PopQueue queue) {
         if (room() > 0 && !records.has(queue) && queue.isRepeatOf(ask.attemptId())) {
-            read(queue);
+            repeat(queue);
         } else {
             visit(queue);
         }
@@ -190,8 +190,17 @@ final class Round {
             if (room() > 0
                     && ask.reads(queue.topic(), queue.queueId())
                     && queue.isRepeatOf(ask.attemptId())) {
-                read(queue);
+                repeat(queue);
             }
+        }
+    }
+
+    /** Begins where it may block: a queue that the answer left out would stay locked until its leases end. */
+    private void repeat(PopQueue queue) {
+        if (!mayBlock && records.messages() == 0) {
+            noted(Later.ON_DISK);
+        } else {
+            read(queue);
         }
     }
 

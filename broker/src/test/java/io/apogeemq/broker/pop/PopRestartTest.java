@@ -66,6 +66,24 @@ class PopRestartTest {
         }
     }
 
+    @Test
+    void aLostAnswerIsRepeatedInFullIfOnlyOneQueueNeedsTheDisk() {
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            Popper group = Popper.of(broker, "Mixed", 2);
+            group.send(0, "m");
+            group.send(1, "m");
+            assertEquals(2, group.pop("order", true, "attemptId", "a").size());
+
+            for (int cached = 0; cached < 2; cached++) {
+                broker.restart();
+                Popper other = new Popper(broker, "Other" + cached, "Mixed");
+                assertEquals(1, other.pop("queueId", cached).size());
+
+                assertEquals("m:0 m:0", Popper.counted(group.pop("order", true, "attemptId", "a")));
+            }
+        }
+    }
+
     /** As after the store was with a broker that knows no leases. */
     @ParameterizedTest
     @ValueSource(
