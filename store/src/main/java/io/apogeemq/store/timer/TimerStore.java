@@ -530,7 +530,9 @@ public final class TimerStore implements AutoCloseable {
                         unsettledUntil,
                         wheel.firstUnit(log.end()),
                         wheel.checksum());
-        prepared = new Flush(next, log.filesBehind(check.logEnd()), pages, isWheelFileOutdated);
+        boolean hasNewUnits = isWheelFileOutdated || log.end() != check.logEnd();
+        List<StoreFile> logFiles = hasNewUnits ? log.filesBehind(check.logEnd()) : List.of();
+        prepared = new Flush(next, logFiles, pages, isWheelFileOutdated);
         isWheelFileOutdated = false;
         check = next;
         return true;
@@ -566,6 +568,17 @@ public final class TimerStore implements AutoCloseable {
         for (StoreFile file : next.logFiles()) {
             force(file);
         }
+        if (next.isWholeWheel() || !next.pages().isEmpty()) {
+            writeWheel(next);
+        }
+        byte[] content = next.check().toBytes(clock.millis());
+        checkFile.replace(content);
+        if (next.isWholeWheel()) {
+            checkFile.replace(content); // the previous version does not fit the timer log
+        }
+    }
+
+    private void writeWheel(Flush next) throws IOException {
         try (StoreFile file = files.create(wheelPath)) {
             if (next.isWholeWheel()) {
                 file.setLength(0);
@@ -576,11 +589,6 @@ public final class TimerStore implements AutoCloseable {
         }
         if (next.isWholeWheel()) {
             files.forceDirectory(wheelPath.getParent());
-        }
-        byte[] content = next.check().toBytes(clock.millis());
-        checkFile.replace(content);
-        if (next.isWholeWheel()) {
-            checkFile.replace(content); // the previous version does not fit the timer log
         }
     }
 

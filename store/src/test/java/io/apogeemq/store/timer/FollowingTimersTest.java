@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.store.crash.DiskMeter.Work;
 import io.apogeemq.store.crash.SimulatedDisk;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.IOException;
@@ -80,6 +81,25 @@ class FollowingTimersTest {
 
         new TimerFiles(disk, layout).truncate(100);
         assertFalse(disk.has(layout.timerWheelFile()) || disk.has(layout.timerCheckFile()));
+    }
+
+    @Test
+    void progressAloneFlushesNeitherTheWheelNorItsLog() throws IOException {
+        followTwoTimers();
+        long logEnd = 1 << 20;
+        var later = new Delivered(200, now + 5, logEnd);
+        try (TimerStore timers = closed.openToFollow(CONFIG, later, logEnd)) {
+            disk.meter().start();
+            timers.follow(later);
+            timers.finish(logEnd);
+        }
+
+        assertEquals(0, disk.meter().count(Work.FLUSHES, "timerwheel"));
+        assertEquals(0, disk.meter().count(Work.FLUSHES, "timerlog"));
+        try (TimerStore timers = asMaster(logEnd)) {
+            assertEquals(1, timers.size());
+            assertEquals(logEnd, timers.copiesFrom());
+        }
     }
 
     /** The first one waits, and the second is delivered. */
