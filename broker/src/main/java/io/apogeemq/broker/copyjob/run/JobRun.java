@@ -42,7 +42,7 @@ final class JobRun {
     private static final long RELEASE_PATIENCE_NANOS = 30 * SECOND;
     private static final int BATCHES_PER_SECOND = 10;
 
-    /** Limits how much of the log is searched after a crash. */
+    /** Limits how much of the log is searched after a crash. Smaller log files lower it to their size. */
     private static final long MOST_UNCOUNTED_BYTES = 64 << 20;
 
     /** How far a cursor may be ahead of its safe position; a {@link CopyMark} has only the low bits of an offset. */
@@ -200,8 +200,9 @@ final class JobRun {
     /** Whether the log since the last record is long, or in the way of retention. */
     private boolean isSearchLong() {
         long from = recorder.safe().copiesFrom();
+        long most = Math.min(MOST_UNCOUNTED_BYTES, store.replicaLog().fileBytes());
         return !hasEarlierCopiesAhead()
-                && (store.offsets().max() - from > MOST_UNCOUNTED_BYTES
+                && (store.offsets().max() - from > most
                         || from < store.retention().holds().wantedBelow());
     }
 
