@@ -262,6 +262,12 @@ final class BrokerHost {
         return broker != null;
     }
 
+    /** Collects all metrics, in the background. */
+    void scrape() {
+        BrokerServer running = broker;
+        process.after(0, process.newThread("scrape"), () -> running.metrics().collect(any -> {}));
+    }
+
     void stop(long downNanos) {
         BrokerServer running = broker;
         if (running != null) {

@@ -110,11 +110,15 @@ final class ScriptedCluster {
                     "it has its id",
                     () -> controllers.group().stream().allMatch(it -> it.members().size() == id));
         }
+        awaitSync();
+    }
+
+    void awaitSync() {
         await("all are in sync", () -> operator.slavesInSync(leader()) == layout.brokers() - 1);
     }
 
     /** The lead may go to a preferred member before the last one has joined. */
-    private BrokerHost leader() {
+    BrokerHost leader() {
         boolean hasElected = controllers.group().filter(BrokerGroup::hasMaster).isPresent();
         return brokers.stream()
                 .filter(it -> hasElected && isElected(it))
