@@ -81,7 +81,8 @@ final class OldLogPlay implements AutoCloseable {
 
         step("kill-" + MASTER, () -> nodes.process(MASTER).kill());
         step("return-" + MASTER, () -> bringBack(MASTER));
-        for (String node : nodes.names()) {
+        // The master comes last, since a successor that has not restarted doubles its wait.
+        for (String node : List.of("mq2", "mq3", MASTER)) {
             nodes.mqadmin("checkNodes --wait 240 --stop " + node);
             step("restart-" + node, () -> restart(node));
         }
