@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -141,6 +142,19 @@ class ColdReadTest {
             assertEquals(0, disk.meter().count(Work.BYTES_READ, "commitlog"));
         }
         assertTrue(handedOver <= 3, handedOver + " reads");
+    }
+
+    @Test
+    void aSlowReaderOfALongBacklogLoadsFewEntries() {
+        fill(Kind.PLAIN, 400 * PER_READ, 1);
+        reopenWithEmptyCache();
+
+        for (long at = 0; at < 3 * PER_READ; at += PER_READ) {
+            age();
+            assertEquals(at + PER_READ, endOf(readOnAnyThread(Kind.PLAIN, at)));
+            long bytes = disk.meter().count(Work.BYTES_READ, "consumequeue");
+            assertTrue(bytes > 0 && bytes < 64 << 10, bytes + " bytes");
+        }
     }
 
     private MessageStore open() {

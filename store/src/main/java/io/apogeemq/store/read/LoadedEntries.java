@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 final class LoadedEntries {
     private static final int SLOTS = 1 << 13;
     private static final int SLOTS_PER_QUEUE = 16;
+    private static final int READS_PER_FIRST_LOAD = 8;
     private static final int READS_PER_LOAD = 256;
     private static final int MAX_LOADED_ENTRIES = 1 << 16;
 
@@ -61,19 +62,34 @@ final class LoadedEntries {
         for (int i = 0; i < SLOTS_PER_QUEUE; i++) {
             Part part = parts.getAcquire(slot(queue, i));
             if (part != null && part.queue == queue && part.from == from && part.to == from) {
-                parts.setRelease(slot(queue, i), loadOrNull(queue, from, request.maxMessages()));
+                long reads = isRunningOut(queue, from) ? READS_PER_LOAD : READS_PER_FIRST_LOAD;
+                parts.setRelease(
+                        slot(queue, i), loadOrNull(queue, from, reads * request.maxMessages()));
                 return;
             }
         }
     }
 
-    private Part loadOrNull(ConsumeQueue queue, long from, long perRead) {
+    /** Whether a reader has used up a part in time. A slower one would only load the same entries again. */
+    private boolean isRunningOut(ConsumeQueue queue, long queueOffset) {
+        long now = clock.nanoTime();
+        for (int i = 0; i < SLOTS_PER_QUEUE; i++) {
+            Part part = parts.getAcquire(slot(queue, i));
+            if (part != null
+                    && part.queue == queue
+                    && part.from < queueOffset
+                    && queueOffset <= part.to
+                    && now - part.nanos <= ColdRead.RECENT_NANOS) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Part loadOrNull(ConsumeQueue queue, long from, long entries) {
         long max = queue.maxOffset();
         try {
-            long to =
-                    queue.preload(
-                            from,
-                            (int) Math.min(perRead * READS_PER_LOAD, MAX_LOADED_ENTRIES) + MARGIN);
+            long to = queue.preload(from, (int) Math.min(entries, MAX_LOADED_ENTRIES) + MARGIN);
             // Later entries have yet to be written, which caches them.
             return new Part(queue, from, to >= max ? Long.MAX_VALUE : to, clock.nanoTime());
         } catch (IOException e) {
