@@ -80,6 +80,9 @@ public final class TimerAdmin {
                 }
             }
             read += inLevels.pass(second, room, (it, due) -> add(it, due, isWanted, inSecond));
+            if (inSecond.size() >= room && asked.most() > most && !found.isEmpty()) {
+                break; // the next answer has more room for this second
+            }
             inSecond.sort(Comparator.comparingLong(WaitingTimer::dueMillis));
             found.addAll(inSecond.subList(0, Math.min(room, inSecond.size())));
             from = Math.max(from, second + 1);

@@ -341,6 +341,29 @@ class TimersTest {
         }
     }
 
+    @Test
+    void aLongListLeavesNothingOutBetweenItsAnswers() {
+        int count = 1200;
+        try (BrokerFixture broker = new BrokerFixture(directory)) {
+            broker.createTopic("Orders", 1, 6);
+            long first = System.currentTimeMillis() + 3_600_000;
+            for (int i = 0; i < count; i++) {
+                broker.send("Orders", 0, "TIMER_DELIVER_MS\1" + (first + i % 3 * 1000L) + "\2");
+            }
+            await().atMost(LONG).until(() -> list(broker, "", 1).waiting() == count);
+
+            int listed = 0;
+            for (long next = 0; next != WaitingTimerList.END; ) {
+                WaitingTimerList part =
+                        listing(broker, new ListTimersRequestHeader("", next, 5000));
+                listed += part.timers().size();
+                next = part.nextSecond();
+            }
+
+            assertEquals(count, listed);
+        }
+    }
+
     /** Waits until the broker has taken in as many. */
     private static WaitingTimerList list(BrokerFixture broker, String topic, int expected) {
         var header = new ListTimersRequestHeader(topic, 0, 100);
