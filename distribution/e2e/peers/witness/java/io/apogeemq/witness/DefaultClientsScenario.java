@@ -299,7 +299,9 @@ final class DefaultClientsScenario {
     /** The usual 3 s after a failed pull would hide when the broker goes on. */
     @SuppressWarnings("deprecation")
     private static void pullAgainSoon(DefaultMQPushConsumer consumer) {
-        consumer.getDefaultMQPushConsumerImpl().setPullTimeDelayMillsWhenException(250);
+        var inner = consumer.getDefaultMQPushConsumerImpl();
+        inner.setPullTimeDelayMillsWhenException(250);
+        DeadCalls.failSoon(inner::getmQClientFactory);
     }
 
     private void got(List<MessageExt> messages, String group, int member) {

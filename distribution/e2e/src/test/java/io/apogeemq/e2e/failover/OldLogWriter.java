@@ -59,6 +59,7 @@ final class OldLogWriter {
         List<String> command =
                 QuickJvm.command(
                         "-Xmx256m",
+                        "-XX:TieredStopAtLevel=4", // only the second compiler makes TLS fast
                         "-cp",
                         System.getProperty("java.class.path"),
                         OldLogWriter.class.getName(),
