@@ -182,7 +182,10 @@ class MovingMembersTest {
                     set.pass(125);
                     kept.addAll(List.of("C100000", "T100000"));
                     assertEquals(kept, read(set, set.node(4)));
-                    assertTrue(pop(set, set.node(4)).contains(leased.get(0)));
+                    // A pop that has found cached messages leaves the others to the next one.
+                    List<String> again = new ArrayList<>(pop(set, set.node(4)));
+                    again.addAll(pop(set, set.node(4)));
+                    assertTrue(again.containsAll(leased), again.toString());
                 });
     }
 
