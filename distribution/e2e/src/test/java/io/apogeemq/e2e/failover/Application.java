@@ -32,6 +32,16 @@ public enum Application {
     /** How often clients fetch routes and send heartbeats, unless they are told otherwise. */
     static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(30);
 
+    /** Settings of nodes that {@link #TIMED} needs, since only a check commits its transactions. */
+    static final Map<String, String> QUICK_CHECKS =
+            Map.of(
+                    "transactionTimeOut",
+                    "500",
+                    "transactionCheckInterval",
+                    "250",
+                    "transactionCheckMax",
+                    "10000");
+
     private static final String SCENARIO = "default-clients";
     private static final String BY_SET = "-Dtraffic.bySet=true";
     private static final String LONG_TIMERS = "-Dtraffic.longTimers=true";

@@ -43,6 +43,7 @@ class NodesUpgradeIT {
             Host desk = network.newHost();
             try (ThreeNodes nodes =
                     new ThreeNodes(folder, desk, ThreeNodes.onLoopback(desk), old)) {
+                nodes.configure(Application.QUICK_CHECKS);
                 nodes.names().forEach(node -> nodes.start(node, old));
                 nodes.mqadmin("checkNodes --wait 180");
                 nodes.mqadmin("apply -f topics.yaml");

@@ -100,12 +100,8 @@ final class OldLogPlay implements AutoCloseable {
 
     private void setUp() throws IOException {
         announce("setting up");
-        nodes.configure(
-                Map.of(
-                        "clientRouteInterval", "" + ROUTE_INTERVAL.toMillis(),
-                        "transactionTimeOut", "500",
-                        "transactionCheckInterval", "250",
-                        "transactionCheckMax", "10000"));
+        nodes.configure(Map.of("clientRouteInterval", "" + ROUTE_INTERVAL.toMillis()));
+        nodes.configure(Application.QUICK_CHECKS);
         nodes.names().forEach(nodes::start);
         awaitWhole();
         String prefix = Application.TIMED.prefix();
