@@ -147,7 +147,8 @@ public final class AccessFeature {
 
     /** Whether a user was ever stored or deleted. */
     public boolean hasStoredUsers() {
-        return !directory.view().table().equals(UserTable.Content.empty());
+        UserTable.Content table = directory.view().table();
+        return !table.isEmpty() || !table.versions().isEmpty();
     }
 
     /** Why users of the log can't get in here; empty if all can. */

@@ -53,7 +53,8 @@ final class AdministratorExchange {
     private long listenedNanos; // guarded by this
     private UserTable.Content table; // guarded by this; null before the first turn
     private boolean wasLogOnly; // guarded by this
-    private byte[] report; // guarded by this; of that table
+    private List<Administrator> reported; // guarded by this; of that table
+    private byte[] report; // guarded by this
 
     AdministratorExchange(
             FeatureHost host,
@@ -99,17 +100,20 @@ final class AdministratorExchange {
                     administrators.in(now).stream()
                             .filter(it -> !isLogOnly || it.version() == Administrator.FROM_SETTINGS)
                             .toList();
-            report =
-                    new AdministratorReport(
-                                    host.identity().clusterName(),
-                                    host.identity().brokerName(),
-                                    trusted,
-                                    0)
-                            .seal(keys);
             table = now;
             wasLogOnly = isLogOnly;
-            dueNanos.keySet().retainAll(refusing);
-            informed.clear();
+            if (!trusted.equals(reported)) { // normal users are no news
+                reported = trusted;
+                report =
+                        new AdministratorReport(
+                                        host.identity().clusterName(),
+                                        host.identity().brokerName(),
+                                        trusted,
+                                        0)
+                                .seal(keys);
+                dueNanos.keySet().retainAll(refusing);
+                informed.clear();
+            }
         }
         List<String> servers = new ArrayList<>(host.nameServers());
         servers.addAll(host.live().values().addresses(ReplicationKeys.CONTROLLER_ADDR));

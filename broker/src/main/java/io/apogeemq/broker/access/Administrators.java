@@ -48,7 +48,8 @@ final class Administrators {
         Set<String> names = new TreeSet<>(table.tombstones());
         names.addAll(table.versions().keySet());
         outside.initialUser().ifPresent(it -> names.add(it.name()));
-        table.rows().values().stream()
+        table.watched()
+                .values()
                 .map(UserTable.Row::user)
                 .filter(User::isSuper)
                 .forEach(it -> names.add(it.name()));
@@ -154,8 +155,7 @@ final class Administrators {
         boolean lacksOnlyVersion = find(table, user.name()).filter(user::isLike).isPresent();
         if (!user.isDated()) {
             // Until it is stored, a version depends on the settings, and could fall.
-            return (lacksOnlyVersion && !user.isDeleted())
-                    || (table.rows().isEmpty() && table.tombstones().isEmpty());
+            return (lacksOnlyVersion && !user.isDeleted()) || table.isEmpty();
         }
         return user.version() < startMillis
                 || lacksOnlyVersion

@@ -183,7 +183,11 @@ final class UserChanges {
     }
 
     private List<UserTable.Row> rowsToSeal() {
-        return directory.view().table().rows().values().stream()
+        return directory
+                .view()
+                .table()
+                .watched()
+                .values()
                 .filter(UserTable.Row::needsSealing)
                 .toList();
     }
@@ -211,7 +215,6 @@ final class UserChanges {
 
     /** A table that is full still takes what revokes rights: deletions, and a new status, type or password. */
     private static void requireRoom(UserTable.Content table, List<StateEntry> entries) {
-        long bytes = table.rows().values().stream().mapToLong(UserTable.Row::bytes).sum();
         for (StateEntry entry : entries) {
             if (UserTable.isDeletion(entry)) {
                 continue;
@@ -223,7 +226,7 @@ final class UserChanges {
                         ResponseCode.ILLEGAL_OPERATION,
                         "a broker has at most " + MAX_USERS + " users: delete some first");
             }
-            if (growth > 0 && bytes + growth > MAX_TABLE_BYTES && !keepsRules(row, entry)) {
+            if (growth > 0 && table.bytes() + growth > MAX_TABLE_BYTES && !keepsRules(row, entry)) {
                 throw new RequestRefused(
                         ResponseCode.ILLEGAL_OPERATION,
                         "users and rules take at most "

@@ -6,6 +6,7 @@ import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.User;
 import io.apogeemq.remoting.access.Administrator;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,9 +64,9 @@ final class UserDirectory {
         return view.get();
     }
 
-    void tableChanged(UserTable.Content table) {
+    void tableChanged(UserTable.Content table, Collection<String> names) {
         String before = lockedUsers();
-        view.updateAndGet(old -> join(table, old.files, old.unstored));
+        view.updateAndGet(old -> updated(old, table, names));
         String problem = lockedUsers();
         if (!problem.isEmpty() && before.isEmpty()) {
             log.error(problem);
@@ -75,7 +76,10 @@ final class UserDirectory {
     /** Lets changes count before they are stored, so that a full disk or a missing slave keeps no old password alive. */
     void anticipate(List<Administrator> changes) {
         view.updateAndGet(
-                old -> changes.equals(old.unstored) ? old : join(old.table, old.files, changes));
+                old ->
+                        changes.equals(old.unstored)
+                                ? old
+                                : viewOf(old.table, old.files, old.rules, old.sources, changes));
     }
 
     /** Takes what the ACL files hold now. */
@@ -90,7 +94,7 @@ final class UserDirectory {
     /** What to do about passwords that no key opens; empty if there are none. */
     String lockedUsers() {
         List<UserTable.Row> locked =
-                view().table.rows().values().stream().filter(UserTable.Row::isLocked).toList();
+                view().table.watched().values().filter(UserTable.Row::isLocked).toList();
         return locked.isEmpty()
                 ? ""
                 : "no key of this broker opens the passwords of "
@@ -100,6 +104,19 @@ final class UserDirectory {
                         + "', so they are refused: restart with the "
                         + UserSources.KEY_SETTINGS
                         + " that the master had when they were set, or set new ones with 'mqadmin updateUser'";
+    }
+
+    /** Touches only these users, unless one of them moves between the table and the settings or files. */
+    private View updated(View old, UserTable.Content table, Collection<String> names) {
+        AccessRules rules = old.rules;
+        for (String name : names) {
+            if (old.sources.containsKey(name)
+                    || (!table.overrules(name) && outside.defines(name))) {
+                return join(table, old.files, old.unstored);
+            }
+            rules = rules.with(name, table.row(name).map(UserTable.Row::user));
+        }
+        return viewOf(table, old.files, rules, old.sources, old.unstored);
     }
 
     private View join(UserTable.Content table, List<AclFile> files, List<Administrator> changes) {
@@ -125,33 +142,35 @@ final class UserDirectory {
             }
             white.addAll(outside.isMigrating() ? List.of() : file.whiteAddresses().patterns());
         }
-        AccessRules rules = AccessRules.of(users, AddressSet.of(white));
+        return viewOf(table, files, AccessRules.of(users, AddressSet.of(white)), sources, changes);
+    }
+
+    private static View viewOf(
+            UserTable.Content table,
+            List<AclFile> files,
+            AccessRules rules,
+            Map<String, String> sources,
+            List<Administrator> changes) {
         List<Administrator> unstored = changes.stream().filter(table::isBehind).toList();
-        return new View(
-                table,
-                files,
-                rules,
-                sources,
-                unstored,
-                unstored.isEmpty() ? rules : changed(rules, unstored));
+        return new View(table, files, rules, sources, unstored, changed(rules, unstored));
     }
 
     private static AccessRules changed(AccessRules rules, List<Administrator> changes) {
-        List<User> users = new ArrayList<>(rules.users());
+        AccessRules changed = rules;
         for (Administrator next : changes) {
-            users.removeIf(it -> it.name().equals(next.name()));
-            if (!next.isDeleted()) {
-                List<Rule> own = rules.user(next.name()).map(User::rules).orElse(List.of());
-                users.add(
-                        new User(
-                                next.name(),
-                                next.secrets(),
-                                next.type(),
-                                next.isEnabled(),
-                                own,
-                                AddressSet.NONE));
-            }
+            List<Rule> own = rules.user(next.name()).map(User::rules).orElse(List.of());
+            var user =
+                    new User(
+                            next.name(),
+                            next.secrets(),
+                            next.type(),
+                            next.isEnabled(),
+                            own,
+                            AddressSet.NONE);
+            changed =
+                    changed.with(
+                            next.name(), next.isDeleted() ? Optional.empty() : Optional.of(user));
         }
-        return AccessRules.of(users, rules.whiteAddresses());
+        return changed;
     }
 }

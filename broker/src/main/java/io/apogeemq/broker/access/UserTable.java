@@ -2,6 +2,7 @@ package io.apogeemq.broker.access;
 
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateTable;
+import io.apogeemq.common.access.NameMap;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
 import io.apogeemq.common.access.UserType;
@@ -13,12 +14,16 @@ import io.apogeemq.remoting.json.JsonValue;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -26,7 +31,7 @@ import java.util.function.Consumer;
  * the whole user as JSON. A deleted user that settings or files could bring back leaves a tombstone.
  * So does a super user that is demoted. A row hides the tombstone of its name, which stays for the next deletion.
  *
- * <p>Threads: used under the lock of the journal; others get each new content through the listener.
+ * <p>Threads: used under the lock of the journal; others get each new content through the listener, with the names that may have changed.
  */
 final class UserTable extends StateTable {
     static final String NAME = "users";
@@ -42,27 +47,49 @@ final class UserTable extends StateTable {
         boolean isLocked() {
             return user.secrets().isEmpty();
         }
+
+        private boolean isWatched() {
+            return user.isSuper() || needsSealing || isLocked();
+        }
     }
 
     /**
      * Never changed once it is published.
      *
+     * @param watched the rows that periodic work looks for: super users, and passwords that are locked or need sealing
+     * @param bytes of all rows
      * @param versions of present and former super users, see {@link Administrator}
      */
     record Content(
-            SortedMap<String, Row> rows,
+            NameMap<Row> rows,
+            NameMap<Row> watched,
+            long bytes,
             SortedSet<String> tombstones,
             SortedMap<String, Long> versions) {
         static Content empty() {
-            return new Content(new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
+            return new Content(
+                    NameMap.empty(), NameMap.empty(), 0, new TreeSet<>(), new TreeMap<>());
+        }
+
+        private Content with(String name, Optional<Row> row) {
+            return new Content(
+                    rows.with(name, row),
+                    watched.with(name, row.filter(Row::isWatched)),
+                    bytes + row.map(Row::bytes).orElse(0) - row(name).map(Row::bytes).orElse(0),
+                    tombstones,
+                    versions);
+        }
+
+        boolean isEmpty() {
+            return rows.size() == 0 && tombstones.isEmpty();
         }
 
         Optional<Row> row(String name) {
-            return Optional.ofNullable(rows.get(name));
+            return rows.find(name);
         }
 
         boolean isDeleted(String name) {
-            return tombstones.contains(name) && !rows.containsKey(name);
+            return tombstones.contains(name) && row(name).isEmpty();
         }
 
         boolean isBehind(Administrator user) {
@@ -78,15 +105,15 @@ final class UserTable extends StateTable {
 
         /** Whether the table overrules what settings and files say about this name. */
         boolean overrules(String name) {
-            return rows.containsKey(name) || tombstones.contains(name);
+            return row(name).isPresent() || tombstones.contains(name);
         }
     }
 
     private final KeyRing keys;
-    private final Consumer<Content> listener;
+    private final BiConsumer<Content, Collection<String>> listener;
     private Content content = Content.empty(); // guarded by the lock of the journal
 
-    UserTable(KeyRing keys, Consumer<Content> listener) {
+    UserTable(KeyRing keys, BiConsumer<Content, Collection<String>> listener) {
         // A new member must not admit the first password, or revoked users, while it copies.
         super(NAME, "users.json", Trait.MAY_RUN_AHEAD);
         this.keys = keys;
@@ -133,25 +160,27 @@ final class UserTable extends StateTable {
     public void apply(List<StateEntry> entries, long endOffset) {
         var next =
                 new Content(
-                        new TreeMap<>(content.rows),
+                        content.rows,
+                        content.watched,
+                        content.bytes,
                         new TreeSet<>(content.tombstones),
                         new TreeMap<>(content.versions));
         for (StateEntry entry : entries) {
-            Row old = next.rows.remove(entry.key());
+            Row old = next.row(entry.key()).orElse(null);
+            Row row =
+                    isDeletion(entry)
+                            ? null
+                            : rowOf(StoredUser.read(WireJson.object(entry.value())));
+            next = next.with(entry.key(), Optional.ofNullable(row));
             if (entry.isRemoval()) {
                 next.tombstones.remove(entry.key());
-            } else if (isDeletion(entry)) {
+            } else if (row == null
+                    || (old != null && old.user().isSuper() && !row.user().isSuper())) {
                 next.tombstones.add(entry.key());
-            } else {
-                Row row = rowOf(StoredUser.read(WireJson.object(entry.value())));
-                next.rows.put(entry.key(), row);
-                if (old != null && old.user().isSuper() && !row.user().isSuper()) {
-                    next.tombstones.add(entry.key());
-                }
             }
             noteVersion(next, entry, old);
         }
-        publish(next);
+        publish(next, entries.stream().map(StateEntry::key).toList());
     }
 
     /** An older master writes no versions, so its changes are counted. */
@@ -160,7 +189,7 @@ final class UserTable extends StateTable {
         long written = entry.isRemoval() ? 0 : WireJson.object(entry.value()).longOr(VERSION, 0);
         if (written > 0) {
             next.versions.put(name, written);
-        } else if (!superSecrets(old).equals(superSecrets(next.rows.get(name)))
+        } else if (!superSecrets(old).equals(superSecrets(next.row(name).orElse(null)))
                 && (old != null || next.tombstones.contains(name))) {
             next.versions.put(name, next.versions.getOrDefault(name, Administrator.UNDATED) + 1);
         }
@@ -178,7 +207,7 @@ final class UserTable extends StateTable {
         Content now = content;
         return out -> {
             out.strings(DELETED, now.tombstones)
-                    .objects("users", now.rows.values().stream().map(Row::stored).toList());
+                    .objects("users", now.rows.values().map(Row::stored).toList());
             if (!now.versions.isEmpty()) {
                 out.name(VERSIONS).beginObject();
                 now.versions.forEach(out::member);
@@ -192,11 +221,17 @@ final class UserTable extends StateTable {
         Content read = Content.empty();
         read.tombstones.addAll(snapshot.arrayOrEmpty(DELETED).toStrings());
         for (StoredUser user : snapshot.arrayOrEmpty("users").toObjects(StoredUser::read)) {
-            read.rows.put(user.name(), rowOf(user));
+            Optional<Row> same = content.row(user.name()).filter(it -> it.stored().equals(user));
+            read = read.with(user.name(), same.or(() -> Optional.of(rowOf(user))));
         }
         read.versions.putAll(
                 snapshot.objectOrEmpty(VERSIONS).toMap(JsonValue::asString, JsonValue::asLong));
-        publish(read);
+        Set<String> names = new HashSet<>();
+        for (Content one : List.of(content, read)) {
+            names.addAll(one.tombstones);
+            one.rows.values().forEach(it -> names.add(it.user().name()));
+        }
+        publish(read, names);
     }
 
     /** With the tombstones and versions, or a deleted first user and old passwords would return. */
@@ -205,17 +240,15 @@ final class UserTable extends StateTable {
         List<StateEntry> entries = new ArrayList<>();
         content.versions.forEach(
                 (name, version) -> {
-                    if (!content.rows.containsKey(name)) {
+                    if (content.row(name).isEmpty()) {
                         entries.addAll(deletion(name, version));
                     }
                 });
         content.tombstones.forEach(name -> entries.add(tombstone(name)));
-        content.rows.forEach(
-                (name, row) ->
-                        entries.add(
-                                content.versions.containsKey(name)
-                                        ? entry(row.stored(), content.versions.get(name))
-                                        : entry(row.stored())));
+        for (StoredUser user : content.rows.values().map(Row::stored).toList()) {
+            Long version = content.versions.get(user.name());
+            entries.add(version == null ? entry(user) : entry(user, version));
+        }
         return entries;
     }
 
@@ -228,8 +261,8 @@ final class UserTable extends StateTable {
                 stored.toJson().length);
     }
 
-    private void publish(Content next) {
+    private void publish(Content next, Collection<String> names) {
         content = next;
-        listener.accept(next);
+        listener.accept(next, names);
     }
 }

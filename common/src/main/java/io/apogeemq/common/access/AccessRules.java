@@ -1,12 +1,9 @@
 package io.apogeemq.common.access;
 
-import static java.util.Comparator.comparing;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -28,30 +25,38 @@ public final class AccessRules {
     /** Knows nobody, and so denies everything. */
     public static final AccessRules NONE = of(List.of(), AddressSet.NONE);
 
-    private final Map<String, Optional<User>> users = new HashMap<>();
+    private final NameMap<User> users;
     private final AddressSet whiteAddresses;
 
-    private AccessRules(Collection<User> users, AddressSet whiteAddresses) {
-        users.forEach(user -> this.users.putIfAbsent(user.name(), Optional.of(user)));
+    private AccessRules(NameMap<User> users, AddressSet whiteAddresses) {
+        this.users = users;
         this.whiteAddresses = requireNonNull(whiteAddresses, "whiteAddresses");
     }
 
     /** @param users of several with one name, the first counts */
     public static AccessRules of(Collection<User> users, AddressSet whiteAddresses) {
-        return new AccessRules(users, whiteAddresses);
+        NameMap<User> byName = NameMap.empty();
+        for (User user : users) {
+            if (byName.find(user.name()).isEmpty()) {
+                byName = byName.with(user.name(), Optional.of(user));
+            }
+        }
+        return new AccessRules(byName, whiteAddresses);
+    }
+
+    /** The next snapshot, which has this user under the name, or none. It shares all other users with this one. */
+    public AccessRules with(String name, Optional<User> user) {
+        return new AccessRules(users.with(name, user), whiteAddresses);
     }
 
     /** Also finds a disabled user. */
     public Optional<User> user(String name) {
-        return users.getOrDefault(name, Optional.empty());
+        return users.find(name);
     }
 
     /** By name. */
     public List<User> users() {
-        return users.values().stream()
-                .map(Optional::orElseThrow)
-                .sorted(comparing(User::name))
-                .toList();
+        return users.values().toList();
     }
 
     /** Who needs neither a name nor a signature: RocketMQ 4's {@code globalWhiteRemoteAddresses}. */
