@@ -1,8 +1,8 @@
 package io.apogeemq.broker.failover;
 
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
-import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.broker.feature.RunsOn.REPLICATION;
 import static io.apogeemq.common.access.Action.GET;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_EPOCH_CACHE;
 import static io.apogeemq.remoting.code.RequestCode.NOTIFY_BROKER_ROLE_CHANGED;
@@ -27,7 +27,7 @@ public final class FailoverFeature {
                 GET_BROKER_EPOCH_CACHE,
                 this::epochs,
                 Permission.cluster(GET).orServer(),
-                ADMIN,
+                REPLICATION,
                 ANY_ROLE);
         host.serve(NOTIFY_BROKER_ROLE_CHANGED, this::notice, Permission.SERVER, IO, ANY_ROLE);
     }

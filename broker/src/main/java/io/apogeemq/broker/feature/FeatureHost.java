@@ -44,13 +44,16 @@ import org.slf4j.LoggerFactory;
  * declarations. Requests go straight to the declared handlers, not through this class.
  *
  * <p>Threads: one declares, starts and closes; any reads. Owns the threads {@code scheduler}, {@code
- * admin-n} and {@code cold-read-n}.
+ * admin-n}, {@code replication-n} and {@code cold-read-n}.
  */
 public final class FeatureHost implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FeatureHost.class);
 
     private static final int ADMIN_THREADS = 4;
     private static final int COLD_READ_THREADS = 4;
+
+    /** More than there are followers, so that none waits while the others fetch tables. */
+    private static final int REPLICATION_THREADS = 8;
 
     /** As many as the memory budget lets in. */
     private static final int QUEUED_WORK = 4096;
@@ -67,6 +70,7 @@ public final class FeatureHost implements AutoCloseable {
     private final Machine machine;
     private final ScheduledExecutorService scheduler;
     private final Workers admin;
+    private final Workers replication;
     private final Workers coldRead;
     private final Caller client;
 
@@ -109,7 +113,10 @@ public final class FeatureHost implements AutoCloseable {
         this.lifecycle = new Lifecycle(machine.clock());
         this.scheduler = machine.scheduler("scheduler");
         this.admin = machine.workers("admin", ADMIN_THREADS, QUEUED_WORK);
-        this.coldRead = machine.workers("cold-read", COLD_READ_THREADS, QUEUED_WORK);
+        this.replication = machine.workers("replication", REPLICATION_THREADS, QUEUED_WORK);
+        this.coldRead =
+                new ColdReadQueue(
+                        machine.workers("cold-read", COLD_READ_THREADS, Integer.MAX_VALUE));
         this.periodic = new PeriodicTasks(scheduler, admin, store.failingTasks());
         this.client = machine.client();
         this.guard =
@@ -123,6 +130,7 @@ public final class FeatureHost implements AutoCloseable {
         onStop("audit log", guard);
         onStop("scheduler", scheduler::shutdownNow);
         onStop("admin", admin);
+        onStop("requests of members", replication);
         onStop("cold reads", coldRead);
         onStop("client", client);
     }
@@ -188,7 +196,12 @@ public final class FeatureHost implements AutoCloseable {
         return admin;
     }
 
-    /** For reading old messages from the disk. */
+    /** The same for work that a change of the master waits for. Tools can't occupy it. */
+    public Workers replication() {
+        return replication;
+    }
+
+    /** For reading old messages from the disk. Add work through its {@code Reply}, which limits it. */
     public Workers coldRead() {
         return coldRead;
     }
@@ -248,7 +261,13 @@ public final class FeatureHost implements AutoCloseable {
         } else if (thread == RunsOn.IO) {
             requests.on(code, wrapper.apply(code, handler.orElseThrow()), permission);
         } else {
-            requests.on(code, wrapper.apply(code, handler.orElseThrow()), permission, admin);
+            Executor pool =
+                    switch (thread) {
+                        case REPLICATION -> replication;
+                        case COLD_READ -> coldRead;
+                        default -> admin;
+                    };
+            requests.on(code, wrapper.apply(code, handler.orElseThrow()), permission, pool);
         }
     }
 

@@ -9,6 +9,7 @@ import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The connected producers by group.
  *
- * <p>Threads: safe for any thread. The members of a group are an immutable map, replaced on change.
+ * <p>Threads: safe for any thread. A group changes in place, because every client of Apache's joins the same one.
  */
 public final class ProducerGroups {
     private static final Logger log = LoggerFactory.getLogger(ProducerGroups.class);
@@ -57,7 +58,7 @@ public final class ProducerGroups {
 
     /** The connected producers of a group; empty when there are none. */
     public Collection<ProducerMember> members(String group) {
-        return groups.getOrDefault(group, Map.of()).values();
+        return Collections.unmodifiableCollection(groups.getOrDefault(group, Map.of()).values());
     }
 
     public TransactionSenders senders() {
@@ -114,12 +115,12 @@ public final class ProducerGroups {
                 group,
                 (name, old) -> {
                     Map<Connection, ProducerMember> more =
-                            old == null ? new HashMap<>() : new HashMap<>(old);
+                            old == null ? new ConcurrentHashMap<>(2) : old;
                     ProducerMember replaced = more.put(client.connection(), member);
                     if (replaced != null) {
                         replaced.release();
                     }
-                    return Map.copyOf(more);
+                    return more;
                 });
         if (!client.connection().isOpen()) { // it may have closed before it was added
             connectionClosed(client.connection());
@@ -191,9 +192,8 @@ public final class ProducerGroups {
     private void remove(String group, Connection connection, String reason) {
         groups.computeIfPresent(
                 group,
-                (name, old) -> {
-                    Map<Connection, ProducerMember> fewer = new HashMap<>(old);
-                    ProducerMember gone = fewer.remove(connection);
+                (name, members) -> {
+                    ProducerMember gone = members.remove(connection);
                     if (gone != null) {
                         gone.release();
                         memberships.remove(connection, group);
@@ -204,7 +204,7 @@ public final class ProducerGroups {
                                 connection.remoteAddress(),
                                 reason);
                     }
-                    return fewer.isEmpty() ? null : Map.copyOf(fewer);
+                    return members.isEmpty() ? null : members;
                 });
     }
 

@@ -76,7 +76,7 @@ public final class LiteFeature {
                 RequestCode.LITE_SUBSCRIPTION_CTL,
                 groups.map(it -> new SubscriptionProcessor(host, it)),
                 SubscriptionProcessor.PERMISSION,
-                RunsOn.ADMIN,
+                RunsOn.COLD_READ,
                 Roles.MASTER);
         host.serve(
                 RequestCode.LIST_LITE_TOPICS,

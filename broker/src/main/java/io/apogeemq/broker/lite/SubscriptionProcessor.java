@@ -24,7 +24,7 @@ import java.util.Map;
  * Handles LITE_SUBSCRIPTION_CTL (200071). A master keeps every subscription, also to channels that are on other
  * brokers: a channel moves when its parent gets more queues.
  *
- * <p>Threads: the admin executor.
+ * <p>Threads: the cold-read executor.
  */
 final class SubscriptionProcessor implements RequestProcessor {
     static final Permission PERMISSION =

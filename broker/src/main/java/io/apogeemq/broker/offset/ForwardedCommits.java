@@ -13,7 +13,7 @@ import java.util.Map;
  * FORWARD_COMMITS (30011): what consumers have committed at a slave, usually while the master was away. These commits only
  * move a group forwards, and a pending reset wins.
  *
- * <p>Threads: the admin executor.
+ * <p>Threads: the replication executor.
  */
 public final class ForwardedCommits implements RequestProcessor {
     private final ClientOffsets offsets;

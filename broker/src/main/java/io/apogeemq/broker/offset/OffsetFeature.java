@@ -4,6 +4,7 @@ import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.broker.feature.RunsOn.REPLICATION;
 import static io.apogeemq.common.access.Action.GET;
 import static io.apogeemq.common.access.Action.PUB;
 import static io.apogeemq.common.access.Action.SUB;
@@ -109,7 +110,7 @@ public final class OffsetFeature {
                 IO,
                 ANY_ROLE);
         host.serve(UPDATE_CONSUMER_OFFSET, offsets::update, Permission.consuming(), IO, ANY_ROLE);
-        host.serve(FORWARD_COMMITS, forwarded, Permission.SERVER, ADMIN, Roles.FOLLOWED);
+        host.serve(FORWARD_COMMITS, forwarded, Permission.SERVER, REPLICATION, Roles.FOLLOWED);
         host.serve(GET_MIN_OFFSET, offsets::min, Permission.topic(PUB, SUB, GET), IO, ANY_ROLE);
         host.serve(
                 GET_MAX_OFFSET,

@@ -61,7 +61,7 @@ public final class OffsetProcessor {
         this.topics = topics.configs();
         this.light = topics.light();
         this.store = host.store();
-        this.executor = host.admin();
+        this.executor = host.coldRead();
         this.staleCommits = new LogThrottle(LOG_INTERVAL, host.clock());
     }
 
@@ -82,6 +82,9 @@ public final class OffsetProcessor {
             reply.fail(
                     ResponseCode.QUERY_NOT_FOUND,
                     "Not found, do not set to zero, maybe this group boot first");
+        } else if (store.maxOffset(header.topic(), header.queueId()) == 0
+                && isQueue(header.topic(), header.queueId())) {
+            answer(reply, 0); // it has never had a message, like most retry queues
         } else if (!reply.handOver(request, executor, (kept, same) -> answerFirst(header, same))) {
             reply.fail(
                     ResponseCode.SYSTEM_BUSY,

@@ -516,6 +516,10 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
 
         @Override
         public void readBlocking() {
+            if (!pull.reply().connection().isOpen()) { // its wait may have been long
+                abandon(pull);
+                return;
+            }
             Pull now = readmittedOrNull(pull);
             if (now != null) {
                 answer(now, readStore(now, true), false, true);

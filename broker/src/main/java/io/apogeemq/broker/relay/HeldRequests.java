@@ -3,6 +3,7 @@ package io.apogeemq.broker.relay;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.server.BurstExecutor;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import java.util.ArrayList;
@@ -42,7 +43,8 @@ final class HeldRequests {
 
     void add(RemotingCommand request, Reply reply) {
         Executor ioThread = reply.connection().ioThread();
-        if (!reply.handOver(request, work -> await(() -> ioThread.execute(work)), this::resume)) {
+        BurstExecutor inNextRole = work -> await(() -> ioThread.execute(work));
+        if (!reply.handOver(request, inNextRole, this::resume)) {
             reply.fail(ResponseCode.SYSTEM_BUSY, "too many requests are waiting, try again later");
         }
     }

@@ -6,6 +6,7 @@ import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.server.BurstExecutor;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.store.StoreException;
@@ -141,7 +142,8 @@ public final class RelayFeature {
 
     /** Handles a request that has waited. No read of its connection follows that would publish it. */
     void handle(RemotingCommand request, Reply reply) {
-        if (!reply.handOver(request, Runnable::run, handlers.get(request.code()))) {
+        BurstExecutor atOnce = Runnable::run;
+        if (!reply.handOver(request, atOnce, handlers.get(request.code()))) {
             reply.fail(ResponseCode.SYSTEM_BUSY, "too many requests are waiting, try again later");
         }
         try {

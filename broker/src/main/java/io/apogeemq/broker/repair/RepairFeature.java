@@ -1,7 +1,7 @@
 package io.apogeemq.broker.repair;
 
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
-import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.broker.feature.RunsOn.REPLICATION;
 import static io.apogeemq.remoting.code.RequestCode.READ_LOG;
 
 import io.apogeemq.broker.config.BrokerIdentity;
@@ -53,7 +53,7 @@ public final class RepairFeature {
         this.repairs = host.store().repairs();
         this.members = members;
         this.offsets = offsets.committed();
-        host.serve(READ_LOG, lender::readLog, Permission.SERVER, ADMIN, ANY_ROLE);
+        host.serve(READ_LOG, lender::readLog, Permission.SERVER, REPLICATION, ANY_ROLE);
         host.onStart(repairs::tryAgain);
         host.every(LOOKUP_INTERVAL, "members", () -> members.lookUp(host.client()), host.admin());
         stats.addStatusRows(this::statusRows);

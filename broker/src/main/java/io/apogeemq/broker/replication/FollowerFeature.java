@@ -2,6 +2,8 @@ package io.apogeemq.broker.replication;
 
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.broker.feature.RunsOn.IO;
+import static io.apogeemq.broker.feature.RunsOn.REPLICATION;
 import static io.apogeemq.common.access.Action.GET;
 import static io.apogeemq.common.access.ResourceType.GROUP;
 import static io.apogeemq.remoting.code.RequestCode.COPY_TABLES;
@@ -86,9 +88,9 @@ public final class FollowerFeature {
 
         status = new HaStatusProcessor(replication.replicas(), slave.map(Slave::follower));
         tables = new MasterTables(core, delayOffsets, delays::deliveredTimers);
-        host.serve(GET_BROKER_HA_STATUS, status, Permission.cluster(GET), ADMIN, ANY_ROLE);
-        host.serve(FETCH_STATE, tables::state, Permission.SERVER, ADMIN, Roles.FOLLOWED);
-        host.serve(COPY_TABLES, tables::copy, Permission.SERVER, ADMIN, Roles.FOLLOWED);
+        host.serve(GET_BROKER_HA_STATUS, status, Permission.cluster(GET), IO, ANY_ROLE);
+        host.serve(FETCH_STATE, tables::state, Permission.SERVER, REPLICATION, Roles.FOLLOWED);
+        host.serve(COPY_TABLES, tables::copy, Permission.SERVER, REPLICATION, Roles.FOLLOWED);
         host.serve(
                 GET_ALL_CONSUMER_OFFSET,
                 tables::consumerOffsets,

@@ -38,7 +38,7 @@ import java.util.function.Supplier;
  * Sends the tables of a master to its replicas: FETCH_STATE (30010), for those without the journal COPY_TABLES (30006), and for RocketMQ's slaves
  * GET_ALL_CONSUMER_OFFSET (43), GET_ALL_DELAY_OFFSET (45) and GET_TIMER_METRICS (61). A slave answers these, too, so that tools can compare the two.
  *
- * <p>Threads: the admin executor.
+ * <p>Threads: the replication and admin executors.
  */
 public final class MasterTables {
     private final MessageStore store;

@@ -2,7 +2,7 @@ package io.apogeemq.broker.replication;
 
 import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.FOLLOWED;
-import static io.apogeemq.broker.feature.RunsOn.ADMIN;
+import static io.apogeemq.broker.feature.RunsOn.REPLICATION;
 import static io.apogeemq.remoting.code.RequestCode.ATTACH_REPLICA;
 import static io.apogeemq.remoting.code.RequestCode.ATTACH_STANDBY;
 
@@ -57,8 +57,8 @@ public final class ReplicationFeature {
 
         repair.remember(host, replicas.standbys()::status);
         var attach = repair.repairingFirst(replicas::attach);
-        host.serve(ATTACH_REPLICA, attach, Permission.SERVER, ADMIN, ANY_ROLE);
-        host.serve(ATTACH_STANDBY, attach, Permission.SERVER, ADMIN, FOLLOWED);
+        host.serve(ATTACH_REPLICA, attach, Permission.SERVER, REPLICATION, ANY_ROLE);
+        host.serve(ATTACH_STANDBY, attach, Permission.SERVER, REPLICATION, FOLLOWED);
         host.live().onChange(() -> change(current.get()));
         host.onStart(
                 () -> {

@@ -33,7 +33,7 @@ import java.util.function.Function;
  * response   id, bytes    of the whole document; the body is the next part
  * </pre>
  *
- * <p>Threads: the admin executor serves; a thread that may wait for the network fetches.
+ * <p>Threads: the replication executor serves; a thread that may wait for the network fetches.
  */
 final class StateTransfer {
     private static final int PART_BYTES = 1 << 20;

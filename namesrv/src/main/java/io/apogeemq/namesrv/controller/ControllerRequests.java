@@ -63,6 +63,7 @@ record ControllerRequests(
             AccessRequests access,
             VitalsRequests vitals,
             Executor commands,
+            Executor admin,
             Executor raftCalls,
             RequestTimes times) {
         var plans = new PlanProcessor(raft, commands);
@@ -70,9 +71,9 @@ record ControllerRequests(
                 .timedIn(times)
                 .on(BROKER_HEARTBEAT, groups::heartbeat, SERVER)
                 .on(CONTROLLER_GET_METADATA_INFO, members::metadata, ANYBODY)
-                .on(CONTROLLER_ADD_MEMBER, members::add, SUPER_USER, commands)
-                .on(CONTROLLER_REMOVE_MEMBER, members::remove, SUPER_USER, commands)
-                .on(SET_CONTROLLERS, members::set, SUPER_USER, commands)
+                .on(CONTROLLER_ADD_MEMBER, members::add, SUPER_USER, admin)
+                .on(CONTROLLER_REMOVE_MEMBER, members::remove, SUPER_USER, admin)
+                .on(SET_CONTROLLERS, members::set, SUPER_USER, admin)
                 .on(GET_PLAN, plans::get, ANYBODY)
                 .on(PUT_PLAN, plans::put, SERVER.changing(), commands)
                 .on(CONTROLLER_GET_REPLICA_INFO, groups::replicaInfo, ANYBODY)
@@ -87,14 +88,14 @@ record ControllerRequests(
                 .on(CHOOSE_LOG, groups::chooseLog, SUPER_USER, commands)
                 .on(CLEAN_BROKER_DATA, groups::removeBrokers, SUPER_USER, commands)
                 .on(GET_CONTROLLER_CONFIG, getConfig, Permission.ANY_USER)
-                .on(UPDATE_CONTROLLER_CONFIG, updateConfig, SUPER_USER, commands)
+                .on(UPDATE_CONTROLLER_CONFIG, updateConfig, SUPER_USER, admin)
                 .on(CONTROLLER_STATUS, raft::serve, SERVER, raftCalls)
                 .on(RAFT_MESSAGE, raft::serve, SERVER, raftCalls)
                 .on(SHARE_ADMINISTRATORS, administrators::share, SERVER, commands)
-                .on(GET_ADMINISTRATORS, administrators::versions, SUPER_USER.reading(), commands)
-                .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE, commands)
-                .on(GET_VITALS, vitals::show, VitalsRequests.PERMISSION, commands)
-                .on(GET_RECENT_LOG, RecentLog::serve, RecentLog.PERMISSION, commands)
+                .on(GET_ADMINISTRATORS, administrators::versions, SUPER_USER.reading(), admin)
+                .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE, admin)
+                .on(GET_VITALS, vitals::show, VitalsRequests.PERMISSION, admin)
+                .on(GET_RECENT_LOG, RecentLog::serve, RecentLog.PERMISSION, admin)
                 .on(WHO_AM_I, access::whoAmI, AccessRequests.WHO_AM_I)
                 .build();
     }

@@ -122,6 +122,8 @@ public final class ControllerServer implements AutoCloseable {
         Consensus raft = part(consensus.apply(client));
         member = raft;
         Workers commands = part(machine.workers("commands", COMMAND_THREADS, MAX_QUEUED));
+        // Apart, so that no election waits behind tools.
+        Workers admin = part(machine.workers("admin", COMMAND_THREADS, MAX_QUEUED));
         ScheduledExecutorService timer = machine.scheduler("scheduler");
         started.push(timer::shutdownNow);
         Heartbeats heartbeats = new Heartbeats(machine.clock());
@@ -147,7 +149,7 @@ public final class ControllerServer implements AutoCloseable {
         var access = new AccessRequests(guard, config.server().bindAddress());
         part(machine.server(
                         config.server(),
-                        requests.table(guard, access, vitals, commands, raftCalls, times),
+                        requests.table(guard, access, vitals, commands, admin, raftCalls, times),
                         elections))
                 .start();
         raft.start(elections);

@@ -215,6 +215,11 @@ public final class Permission {
         return isRestricted() || (exceptional != null && exceptional.permission.isRestricted());
     }
 
+    /** Whether it is {@link #SERVER}, or made from that. */
+    public boolean isOnlyForServers() {
+        return isForServers && isRestricted();
+    }
+
     boolean isConditional() {
         return exceptional != null;
     }

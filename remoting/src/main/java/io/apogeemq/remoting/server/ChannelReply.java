@@ -50,6 +50,9 @@ final class ChannelReply implements Reply {
 
     private static final int USUAL_HEADER_BYTES = 1024;
 
+    /** The places of queued work that the connection of a server has, whatever others hold. */
+    private static final long SERVER_PLACES = 64;
+
     private static final int OPEN = 0;
     private static final int DEFERRED = 1;
     private static final int ANSWERED = 2;
@@ -81,6 +84,7 @@ final class ChannelReply implements Reply {
     private long startNanos;
     private boolean isSupported;
     private boolean isLongPolling;
+    private boolean isOfServer;
     private final String forwardedFor;
     private Rights rights = Rights.ALL;
     private String topic = "";
@@ -304,6 +308,18 @@ final class ChannelReply implements Reply {
         return isHarmless || !wanted
                 ? null
                 : account.refusalOrNull(Holding.REQUESTS, deferredBytes);
+    }
+
+    /** Call for a request that only servers send. A super user may stand in for one. */
+    void reserveIfOfServer() {
+        isOfServer = rights.isSuperUser();
+    }
+
+    @Override
+    public Refusal queueRefusalOrNull() {
+        return isOfServer && account().bytes(Holding.QUEUED_WORK) < SERVER_PLACES * QUEUED_BYTES
+                ? null
+                : Reply.super.queueRefusalOrNull();
     }
 
     @Override

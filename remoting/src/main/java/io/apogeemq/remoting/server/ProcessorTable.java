@@ -66,15 +66,20 @@ public final class ProcessorTable {
      *
      * @param executor null: the io thread
      * @param admission null: there is nothing to check
+     * @param isOfServers whether only servers send it
      */
-    public record Route(RequestProcessor processor, Executor executor, Admission admission) {
+    public record Route(
+            RequestProcessor processor,
+            Executor executor,
+            Admission admission,
+            boolean isOfServers) {
         public Route {
             Objects.requireNonNull(processor, "processor");
         }
 
         /** A route that admits anybody. */
         public Route(RequestProcessor processor, Executor executor) {
-            this(processor, executor, null);
+            this(processor, executor, null, false);
         }
     }
 
@@ -134,7 +139,8 @@ public final class ProcessorTable {
         private Route route(
                 int code, RequestProcessor processor, Permission permission, Executor executor) {
             if (!guard.declare(code, permission)) {
-                return new Route(limited(code, processor), executor);
+                return new Route(
+                        limited(code, processor), executor, null, permission.isOnlyForServers());
             }
             // On the processor's thread, since the check may have to read a large body.
             RequestProcessor checked =
@@ -145,7 +151,8 @@ public final class ProcessorTable {
             return new Route(
                     limited(code, checked),
                     executor,
-                    (request, peer) -> guard.admit(permission, request, peer));
+                    (request, peer) -> guard.admit(permission, request, peer),
+                    permission.isOnlyForServers());
         }
 
         private RequestProcessor limited(int code, RequestProcessor processor) {

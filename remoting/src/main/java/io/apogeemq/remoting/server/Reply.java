@@ -76,19 +76,28 @@ public interface Reply {
     /** The same for work that no longer needs the request. */
     default boolean continueOn(Executor executor, Runnable work) {
         Account account = account();
-        if (queueRefusalOrNull() != null) {
+        boolean isBurst =
+                executor instanceof BurstExecutor
+                        && account.fits(Holding.WAITING_PULLS, QUEUED_BYTES);
+        if (!isBurst && queueRefusalOrNull() != null) {
             return false;
         }
-        account.add(Holding.QUEUED_WORK, QUEUED_BYTES);
+        Holding holding = isBurst ? Holding.WAITING_PULLS : Holding.QUEUED_WORK;
+        Runnable task =
+                () -> {
+                    account.giveBack(holding, QUEUED_BYTES);
+                    work.run();
+                };
+        account.add(holding, QUEUED_BYTES);
         try {
-            executor.execute(
-                    () -> {
-                        account.giveBack(Holding.QUEUED_WORK, QUEUED_BYTES);
-                        work.run();
-                    });
+            if (executor instanceof BurstExecutor bursts) {
+                bursts.executeFor(account.user(), task);
+            } else {
+                executor.execute(task);
+            }
             return true;
         } catch (RejectedExecutionException e) {
-            account.giveBack(Holding.QUEUED_WORK, QUEUED_BYTES);
+            account.giveBack(holding, QUEUED_BYTES);
             return false;
         }
     }

@@ -219,8 +219,13 @@ public final class RequestDispatcher implements RequestReceiver {
     }
 
     private static void dispatch(Route route, RemotingCommand request, ChannelReply reply) {
+        if (route.isOfServers()) {
+            reply.reserveIfOfServer();
+        }
         Refusal overload = reply.refusalOrNull();
-        if (overload == null && route.executor() != null) {
+        if (overload == null
+                && route.executor() != null
+                && !(route.executor() instanceof BurstExecutor)) {
             overload = reply.queueRefusalOrNull();
         }
         if (overload != null) {

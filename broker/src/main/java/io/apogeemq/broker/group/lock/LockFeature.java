@@ -56,7 +56,7 @@ public final class LockFeature {
                         host.store(),
                         host.identity().storeHost(),
                         core.acks());
-        host.onStart(() -> journal.start(host.admin()));
+        host.onStart(() -> journal.start(host.replication()));
         return journal;
     }
 }
