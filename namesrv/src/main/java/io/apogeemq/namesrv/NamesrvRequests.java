@@ -32,6 +32,7 @@ import static io.apogeemq.remoting.code.RequestCode.PUT_KV_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.PUT_PLAN;
 import static io.apogeemq.remoting.code.RequestCode.QUERY_DATA_VERSION;
 import static io.apogeemq.remoting.code.RequestCode.REGISTER_BROKER;
+import static io.apogeemq.remoting.code.RequestCode.REGISTER_CHANGES;
 import static io.apogeemq.remoting.code.RequestCode.REGISTER_TOPIC_IN_NAMESRV;
 import static io.apogeemq.remoting.code.RequestCode.REPORT_WAITING;
 import static io.apogeemq.remoting.code.RequestCode.RETIRE_BROKER_NAME;
@@ -92,6 +93,7 @@ record NamesrvRequests(
                 .on(FOUND_CLUSTER, node, SUPER_USER, admin)
                 .on(PUT_PLAN, node, SERVER, admin)
                 .on(REGISTER_BROKER, brokers::register, SERVER, registry)
+                .on(REGISTER_CHANGES, brokers::register, SERVER, registry)
                 .on(UNREGISTER_BROKER, brokers::unregister, SERVER, registry)
                 .on(BROKER_HEARTBEAT, liveness::heartbeat, SERVER)
                 .on(QUERY_DATA_VERSION, liveness::queryDataVersion, SERVER)

@@ -10,11 +10,8 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.namesrv.BrokerMemberGroup;
-import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
-import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.register.QueryDataVersionResponseHeader;
-import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
-import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
+import io.apogeemq.remoting.protocol.register.TopicChanges;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
@@ -30,7 +27,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,9 +42,10 @@ import org.slf4j.LoggerFactory;
  *                                                   └─ not sure, or connection lost: full ────────┘
  * </pre>
  *
- * Without changes, a period costs the same for any number of topics. RocketMQ's name servers can't
- * tell whether they still know all topics, so they get a full registration every period, as from
- * RocketMQ's brokers. There is one request in flight at a time, beside heartbeats.
+ * Our name servers get only the changes, with a digest of all topics. They ask for the whole table if
+ * their routes would have another digest. RocketMQ's name servers can't tell whether they still know
+ * all topics, so they get the table every period, as from RocketMQ's brokers. There is one request in
+ * flight at a time, beside heartbeats.
  *
  * <p>Threads: confined to the scheduler thread, except for volatile fields.
  */
@@ -57,8 +55,11 @@ final class NamesrvLink {
     /** A request for a single topic costs as much as this many topics in a full registration. */
     private static final int TOPICS_PER_REQUEST = 16;
 
-    /** After this time the name server drops a broker whose machine has vanished; else after 120 s. */
-    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(10);
+    /** A table up to this size is sent without asking whether the name server needs it. */
+    private static final int FEW_TOPICS = 100;
+
+    /** More changes might not fit into a frame. */
+    private static final int MAX_CHANGES = 10_000;
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(2);
 
@@ -70,10 +71,18 @@ final class NamesrvLink {
 
     private static final Duration SUCCESSOR_PAUSE = Duration.ofMillis(100);
 
+    /** What the name server takes as a registration. */
+    private enum Form {
+        NOT_ASKED,
+        TABLE,
+        CHANGES
+    }
+
     private final String address;
     private final BrokerIdentity identity;
     private final RegistrationConfig config;
     private final RegistrationBody body;
+    private final RegistrationRequests requests;
     private final Caller client;
     private final ScheduledExecutorService scheduler;
 
@@ -84,9 +93,9 @@ final class NamesrvLink {
     private int looksForSuccessor;
     private boolean hasBeaten;
     private boolean inFlight;
-    private boolean needsFull = true;
-    private Optional<DataVersion> registeredVersion =
-            Optional.empty(); // of the last full registration
+    private Form form = Form.NOT_ASKED;
+    private boolean needsFull = true; // in either form
+    private Optional<DataVersion> registeredVersion = Optional.empty(); // of the last registration
     private boolean hasFailed; // since the last success
     private volatile String trouble = ""; // any thread reads
     private volatile int peerVersion; // of the last response; 0: unknown
@@ -112,6 +121,8 @@ final class NamesrvLink {
         this.config = config;
         this.nextRetry = config.firstRetry();
         this.body = body;
+        this.requests =
+                new RegistrationRequests(identity, body.startMillis(), config.externalAddress());
         this.client = client;
         this.scheduler = scheduler;
     }
@@ -150,19 +161,7 @@ final class NamesrvLink {
             return;
         }
         hasBeaten = true;
-        int none = BrokerHeartbeatRequestHeader.NO_VALUE;
-        var header =
-                new BrokerHeartbeatRequestHeader(
-                        identity.clusterName(),
-                        identity.address(),
-                        identity.brokerName(),
-                        identity.brokerId(),
-                        none,
-                        none,
-                        none,
-                        none,
-                        none);
-        client.oneway(address, RemotingCommand.request(RequestCode.BROKER_HEARTBEAT, header));
+        client.oneway(address, requests.heartbeat());
     }
 
     /** Stops sending. Any thread. */
@@ -183,28 +182,12 @@ final class NamesrvLink {
             return;
         }
         inFlight = true;
-        RemotingCommand request =
-                RemotingCommand.request(
-                        RequestCode.QUERY_DATA_VERSION,
-                        new BrokerAddressHeader(
-                                identity.brokerName(),
-                                identity.address(),
-                                identity.clusterName(),
-                                identity.brokerId()),
-                        version.toJson());
-        client.call(address, request, config.timeout())
-                .whenComplete(
-                        (response, failure) -> {
-                            boolean isKnown =
-                                    failure == null && isUnchanged(Response.take(response));
-                            onScheduler(() -> renewed(isKnown));
-                        });
+        call(
+                requests.query(version),
+                (answer, problem) -> renewed(problem.isEmpty() && isUnchanged(answer)));
     }
 
     private static boolean isUnchanged(Response response) {
-        if (!response.isSuccess()) {
-            return false;
-        }
         var answer = response.fields().as(QueryDataVersionResponseHeader.class);
         return answer.topicsCompared() && !answer.changed();
     }
@@ -250,6 +233,14 @@ final class NamesrvLink {
         }
     }
 
+    void topicDeleted(String topic) {
+        if (identity.brokerId() == BrokerData.MASTER_ID) {
+            changedTopics.add(topic);
+            needsFull |= form != Form.CHANGES;
+            register();
+        }
+    }
+
     /**
      * Completes the future when all changes are registered, or at once if the name server is down.
      */
@@ -281,10 +272,17 @@ final class NamesrvLink {
     }
 
     private void sendNext() {
-        if (needsFull || changedTopics.size() > 1 + body.topicCount() / TOPICS_PER_REQUEST) {
+        int most = form == Form.TABLE ? 1 + body.topicCount() / TOPICS_PER_REQUEST : MAX_CHANGES;
+        if (changedTopics.size() > most) {
+            changedTopics.clear();
+            needsFull = true;
+        }
+        if (needsFull) {
             registerAll();
         } else if (!changedTopics.isEmpty()) {
-            if (peerVersion > 0 && peerVersion < FIRST_VERSION_WITH_SINGLE_TOPICS) {
+            if (form == Form.CHANGES) {
+                registerByDigest();
+            } else if (peerVersion > 0 && peerVersion < FIRST_VERSION_WITH_SINGLE_TOPICS) {
                 registerChanged();
             } else {
                 registerTopic(changedTopics.pollFirst());
@@ -355,17 +353,77 @@ final class NamesrvLink {
             lookForSuccessor();
             return;
         }
+        if (form == Form.NOT_ASKED && body.topicCount() > FEW_TOPICS) {
+            call(requests.query(body.version()), this::formAnswered);
+            return;
+        }
         if (identity.brokerId() != BrokerData.MASTER_ID
                 && config.zone().isEmpty()
                 && zoneOfRoute.isEmpty()) {
             fetchZone();
             return;
         }
+        if (form == Form.CHANGES) {
+            registerByDigest();
+            return;
+        }
         DataVersion version = body.version(); // before the body, which may be newer but not older
         byte[] bytes = body.full();
         needsFull = false;
         changedTopics.clear();
-        call(registration(bytes, true), problem -> answered(problem, version));
+        call(
+                requests.allTopics(bytes, zone()),
+                (answer, problem) -> {
+                    form = formOf(answer);
+                    answered(problem, version);
+                });
+    }
+
+    private static Form formOf(Response answerOrNull) {
+        return has(answerOrNull, TopicChanges.SUPPORTED) ? Form.CHANGES : Form.TABLE;
+    }
+
+    private static boolean has(Response answerOrNull, String flag) {
+        return answerOrNull != null && answerOrNull.fields().has(flag);
+    }
+
+    private void formAnswered(Response answerOrNull, String problem) {
+        inFlight = false;
+        if (answerOrNull == null) {
+            failed(problem);
+        } else {
+            form = formOf(answerOrNull);
+            register();
+        }
+        releaseWaiting();
+    }
+
+    private void registerByDigest() {
+        inFlight = true;
+        boolean isOnlyChange = !needsFull;
+        DataVersion version = body.version();
+        List<String> sent = List.copyOf(changedTopics);
+        byte[] bytes = body.changes(sent, version);
+        needsFull = false;
+        changedTopics.clear();
+        call(
+                requests.changes(bytes, zone()),
+                (answer, problem) -> {
+                    if (!problem.isEmpty()) {
+                        changedTopics.addAll(sent);
+                    }
+                    if (has(answer, TopicChanges.DIFFERS)
+                            || (answer != null && answer.isUnsupported())) {
+                        form = Form.TABLE;
+                        needsFull = true;
+                        changeAnswered(problem);
+                    } else if (isOnlyChange && !problem.isEmpty()) {
+                        changeAnswered(
+                                problem); // somebody waits for the route, so try again at once
+                    } else {
+                        answered(problem, version);
+                    }
+                });
     }
 
     /**
@@ -378,27 +436,11 @@ final class NamesrvLink {
         var own = new DataVersion(now.stateVersion(), now.timestamp(), --partialCounter);
         byte[] bytes = body.some(changedTopics, own);
         changedTopics.clear();
-        call(registration(bytes, false), this::changeAnswered);
+        call(requests.someTopics(bytes, zone()), (answer, problem) -> changeAnswered(problem));
     }
 
-    private RemotingCommand registration(byte[] bytes, boolean hasAllTopics) {
-        return RemotingCommand.request(
-                RequestCode.REGISTER_BROKER,
-                new RegisterBrokerRequestHeader(
-                        identity.brokerName(),
-                        identity.address(),
-                        identity.clusterName(),
-                        identity.haAddress(),
-                        identity.brokerId(),
-                        SILENCE_LIMIT.toMillis(),
-                        false,
-                        RegisterBrokerBody.isCompressed(bytes),
-                        RegisterBrokerBody.crc32(bytes),
-                        zoneOfRoute.orElse(config.zone()),
-                        hasAllTopics,
-                        body.startMillis(),
-                        config.externalAddress()),
-                bytes);
+    private String zone() {
+        return zoneOfRoute.orElse(config.zone());
     }
 
     /**
@@ -412,7 +454,7 @@ final class NamesrvLink {
                         RequestCode.REGISTER_TOPIC_IN_NAMESRV,
                         new TopicHeader(topic),
                         body.topic(topic));
-        call(request, this::changeAnswered);
+        call(request, (answer, problem) -> changeAnswered(problem));
     }
 
     private void changeAnswered(String problem) {
@@ -422,17 +464,17 @@ final class NamesrvLink {
         releaseWaiting();
     }
 
-    /** Sends a request and passes the error, empty if there is none, to the scheduler thread. */
-    private void call(RemotingCommand request, Consumer<String> answered) {
+    /** Sends a request and passes on to the scheduler thread the answer or null, and the error or "". */
+    private void call(RemotingCommand request, BiConsumer<Response, String> answered) {
         client.call(address, request, config.timeout())
                 .whenComplete(
                         (response, failure) -> {
                             String problem = problem(response, failure);
                             if (response != null) {
                                 peerVersion = response.version();
-                                response.release();
                             }
-                            onScheduler(() -> answered.accept(problem));
+                            Response answer = response == null ? null : Response.take(response);
+                            onScheduler(() -> answered.accept(answer, problem));
                         });
     }
 
@@ -494,6 +536,7 @@ final class NamesrvLink {
         hasFailed = true;
         trouble = "name server '" + address + "': " + problem;
         needsFull = true;
+        form = Form.NOT_ASKED; // another release may answer next
         registeredVersion = Optional.empty();
         setTimer(nextRetry);
         Duration doubled = nextRetry.multipliedBy(2);

@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -136,7 +137,7 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
         // The name server may be restarting. A heartbeat is the first to find it again.
         line.onOpened = () -> onScheduler(() -> links.forEach(NamesrvLink::retryNow));
         line.onLost = () -> onScheduler(() -> links.forEach(NamesrvLink::registerSoon));
-        onScheduler(() -> links.forEach(NamesrvLink::start));
+        withAllTopics(NamesrvLink::start);
     }
 
     /**
@@ -156,7 +157,7 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
         identity = advertised;
         config = changed;
         links = newLinks();
-        onScheduler(() -> links.forEach(NamesrvLink::start));
+        withAllTopics(NamesrvLink::start);
         awaitRegistered();
     }
 
@@ -172,12 +173,20 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
 
     @Override
     public void onChanged(List<TopicConfig> changed) {
-        onScheduler(() -> links.forEach(link -> link.topicsChanged(changed)));
+        onScheduler(
+                () -> {
+                    changed.forEach(it -> body.note(it.topicName()));
+                    links.forEach(link -> link.topicsChanged(changed));
+                });
     }
 
     @Override
     public void onDeleted(String topic) {
-        registerAll();
+        onScheduler(
+                () -> {
+                    body.note(topic);
+                    links.forEach(link -> link.topicDeleted(topic));
+                });
     }
 
     @Override
@@ -187,7 +196,15 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
 
     /** Sends full registrations now, for changes that affect many topics. */
     public void registerAll() {
-        onScheduler(() -> links.forEach(NamesrvLink::registerFully));
+        withAllTopics(NamesrvLink::registerFully);
+    }
+
+    private void withAllTopics(Consumer<NamesrvLink> step) {
+        onScheduler(
+                () -> {
+                    body.noteAll();
+                    links.forEach(step);
+                });
     }
 
     /**

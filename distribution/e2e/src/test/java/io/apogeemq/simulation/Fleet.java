@@ -34,11 +34,15 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Three broker names with a real registry of routes, and the kills that strike them. One name may be a pair that fails over. */
 final class Fleet implements AutoCloseable {
+    static final RequestProcessor NO_NODE =
+            (request, reply) -> reply.fail(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "no node");
+
     private static final Logger log = LoggerFactory.getLogger(Fleet.class);
 
     private final Timeline time;
@@ -88,15 +92,21 @@ final class Fleet implements AutoCloseable {
     }
 
     static void serveRoutes(SimulatedProcess process) {
-        serveRoutes(
-                process,
-                (request, reply) -> reply.fail(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "no node"),
-                Set.of());
+        serveRoutes(process, NO_NODE, Set.of());
     }
 
     /** @param node answers for the node of this NameServer */
     static RouteTable serveRoutes(
             SimulatedProcess process, RequestProcessor node, Set<String> awaited) {
+        return serveRoutes(process, node, awaited, it -> it);
+    }
+
+    /** @param watch comes between the brokers' registrations and the registry */
+    static RouteTable serveRoutes(
+            SimulatedProcess process,
+            RequestProcessor node,
+            Set<String> awaited,
+            UnaryOperator<RequestProcessor> watch) {
         var registry = new RegistryThread(process.scheduler("registry"));
         var liveness = new BrokerLiveness(process);
         var routes = new RouteTable(liveness, RegistryLimits.forHeap(1L << 28));
@@ -111,7 +121,8 @@ final class Fleet implements AutoCloseable {
                                 RequestCode.GET_ROUTEINFO_BY_TOPIC,
                                 new RouteProcessor(routes, none, () -> RouteRules.DEFAULT, process)
                                         .awaiting(awaited))
-                        .on(RequestCode.REGISTER_BROKER, brokers::register)
+                        .on(RequestCode.REGISTER_BROKER, watch.apply(brokers::register))
+                        .on(RequestCode.REGISTER_CHANGES, watch.apply(brokers::register))
                         .on(RequestCode.UNREGISTER_BROKER, brokers::unregister)
                         .on(
                                 RequestCode.BROKER_HEARTBEAT,

@@ -35,7 +35,7 @@ final class LiveBroker {
         this.timeout = registration.timeout();
         this.connection = requireNonNull(registration.connection(), "connection");
         this.run = registration.run();
-        this.registersAllTopics = registration.hasAllTopics();
+        this.registersAllTopics = registration.hasAllTopics() || registration.changes().isPresent();
         this.lastHeardNanos = nowNanos;
     }
 
@@ -61,7 +61,7 @@ final class LiveBroker {
         return dataVersion;
     }
 
-    /** Whether its registrations contain all of its topics. */
+    /** Whether its registrations account for all of its topics. */
     boolean registersAllTopics() {
         return registersAllTopics;
     }

@@ -7,6 +7,7 @@ import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.register.QueryDataVersionResponseHeader;
+import io.apogeemq.remoting.protocol.register.TopicChanges;
 import io.apogeemq.remoting.server.Reply;
 import java.util.Optional;
 
@@ -52,7 +53,7 @@ public final class LivenessProcessor {
         QueryDataVersionResponseHeader answer =
                 new QueryDataVersionResponseHeader(!isUpToDate, true);
         reply.succeed(
-                answer,
+                TopicChanges.offeredIn(answer),
                 known.map(broker -> broker.dataVersion().toJson()).orElseGet(() -> new byte[0]));
     }
 }

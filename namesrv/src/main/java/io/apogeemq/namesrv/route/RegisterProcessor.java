@@ -4,6 +4,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.kv.KvConfigs;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -13,6 +14,7 @@ import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerResponseHeader;
+import io.apogeemq.remoting.protocol.register.TopicChanges;
 import io.apogeemq.remoting.server.Reply;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers and unregisters brokers: REGISTER_BROKER (103) and UNREGISTER_BROKER (104).
+ * Registers and unregisters brokers: REGISTER_BROKER (103), REGISTER_CHANGES (30089) and UNREGISTER_BROKER (104).
  *
  * <p>The encoding of the body is detected from the body itself: RocketMQ with
  * compressedRegister=true sends a wrong flag in the header.
@@ -65,7 +67,7 @@ public final class RegisterProcessor {
         this.warnings = new LogThrottle(WARN_PAUSE, clock);
     }
 
-    /** REGISTER_BROKER (103). */
+    /** REGISTER_BROKER (103) and REGISTER_CHANGES (30089). */
     public void register(RemotingCommand request, Reply reply) {
         // The broker gave up while this was queued. Work for it would delay its next attempt, too.
         if (!reply.connection().isOpen()) {
@@ -83,7 +85,7 @@ public final class RegisterProcessor {
                             + header.brokerId()
                             + "'; a broker registers with 0 (master) or more");
         }
-        register(registration(header, body(header, request), request, reply), reply);
+        register(read(header, request, reply), reply);
     }
 
     /** A live broker is never replaced. */
@@ -145,10 +147,12 @@ public final class RegisterProcessor {
             if (!before.equals(routes.snapshot().group(broker.brokerName()))) {
                 warnAboutSharedExternalAddress(broker);
             }
-            reply.send(answer(accepted));
+            reply.send(answer(broker, accepted));
         } else if (outcome instanceof RegistrationOutcome.Superseded superseded) {
             warn(broker, superseded.holder());
-            reply.succeed(CommandHeader.EMPTY);
+            reply.succeed(offeringChanges(broker, CommandHeader.EMPTY));
+        } else if (outcome instanceof RegistrationOutcome.Differs) {
+            reply.succeed(out -> out.put(TopicChanges.DIFFERS, true));
         } else if (outcome instanceof RegistrationOutcome.Incomplete) {
             reply.fail(
                     ResponseCode.SYSTEM_ERROR,
@@ -181,8 +185,8 @@ public final class RegisterProcessor {
         }
     }
 
-    private static RegisterBrokerBody body(
-            RegisterBrokerRequestHeader header, RemotingCommand request) {
+    private static Registration read(
+            RegisterBrokerRequestHeader header, RemotingCommand request, Reply reply) {
         byte[] body = request.bodyBytes();
         if (header.bodyCrc32() != 0 && header.bodyCrc32() != RegisterBrokerBody.crc32(body)) {
             throw new RequestRefused(
@@ -194,7 +198,13 @@ public final class RegisterProcessor {
                             + " bytes whose checksum is not the stated one");
         }
         try {
-            return RegisterBrokerBody.read(body, request.version());
+            if (request.code() == RequestCode.REGISTER_CHANGES) {
+                TopicChanges changes = TopicChanges.fromJson(body);
+                var changed = RegisterBrokerBody.of(changes.changed());
+                return registration(header, changed, Optional.of(changes), request, reply);
+            }
+            var topics = RegisterBrokerBody.read(body, request.version());
+            return registration(header, topics, Optional.empty(), request, reply);
         } catch (MqException e) {
             throw new RequestRefused(
                     ResponseCode.SYSTEM_ERROR,
@@ -208,6 +218,7 @@ public final class RegisterProcessor {
     private static Registration registration(
             RegisterBrokerRequestHeader header,
             RegisterBrokerBody body,
+            Optional<TopicChanges> changes,
             RemotingCommand request,
             Reply reply) {
         Duration timeout =
@@ -226,6 +237,7 @@ public final class RegisterProcessor {
                 timeout,
                 body.topicTable(),
                 header.allTopics(),
+                changes,
                 body.filterServerList(),
                 header.startMillis(),
                 reply.connection());
@@ -302,17 +314,23 @@ public final class RegisterProcessor {
                 holder);
     }
 
-    private RemotingCommand answer(RegistrationOutcome.Accepted accepted) {
+    /** Only our brokers say that they send all topics. */
+    private static CommandHeader offeringChanges(Registration broker, CommandHeader header) {
+        return broker.hasAllTopics() ? TopicChanges.offeredIn(header) : header;
+    }
+
+    private RemotingCommand answer(Registration broker, RegistrationOutcome.Accepted accepted) {
         CommandHeader header =
                 new RegisterBrokerResponseHeader(
                         accepted.masterHaServerAddr(), accepted.masterAddr());
         byte[] orderSettings =
-                rules.get().returnOrderTopicConfigToBroker()
+                rules.get().returnOrderTopicConfigToBroker() && broker.changes().isEmpty()
                         ? configs.namespace(KvConfigs.ORDER_NAMESPACE)
                                 .map(table -> new KvTable(table).toJson())
                                 .orElse(NO_BODY)
                         : NO_BODY;
-        return RemotingCommand.response(ResponseCode.SUCCESS, null, header, orderSettings);
+        return RemotingCommand.response(
+                ResponseCode.SUCCESS, null, offeringChanges(broker, header), orderSettings);
     }
 
     /** UNREGISTER_BROKER (104). */

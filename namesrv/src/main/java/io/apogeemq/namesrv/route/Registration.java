@@ -2,11 +2,13 @@ package io.apogeemq.namesrv.route;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.remoting.protocol.register.TopicChanges;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The registration of a broker: its identity, and all or some of its topics.
@@ -25,6 +27,7 @@ record Registration(
         Duration timeout, // removed if silent for longer
         TopicConfigTable topics,
         boolean hasAllTopics, // the sender says so
+        Optional<TopicChanges> changes, // if the topics above are only these
         List<String> filterServers,
         long startMillis,
         Connection connection) {
@@ -56,6 +59,6 @@ record Registration(
 
     /** Whether this is a partial update, which requires an earlier full registration. */
     boolean isChangeOfOneTopic() {
-        return topics.topics().size() == TOPICS_OF_AN_UPDATE;
+        return changes.isEmpty() && topics.topics().size() == TOPICS_OF_AN_UPDATE;
     }
 }

@@ -24,6 +24,9 @@ sealed interface RegistrationOutcome {
     /** Rejected: a partial update of a broker without a full registration. */
     record Incomplete() implements RegistrationOutcome {}
 
+    /** Rejected: the changes would not make the routes those of the broker, so it must send all topics. */
+    record Differs() implements RegistrationOutcome {}
+
     /** Too many brokers, or no room for some topics; the other topics were registered. */
     record Full(int topicsLeftOut) implements RegistrationOutcome {}
 }

@@ -139,22 +139,19 @@ public final class RouteTable {
         if (liveness.find(broker.address()).isEmpty() && liveness.count() >= limits.brokers()) {
             return new RegistrationOutcome.Full(broker.topics().topics().size());
         }
+        BrokerGroup group = before.with(broker);
+        if (decidesTopics(broker, group) && needsAllTopics(broker, before)) {
+            return new RegistrationOutcome.Differs();
+        }
         removeFormerRegistration(broker, before);
         holder.ifPresent(old -> liveness.remove(old.address()));
         if (bans.isEndedBy(broker)) {
             setClosedForWriting(broker.brokerName(), false);
         }
-        BrokerGroup group = before.with(broker);
         TopicIndex.Edit topics = snapshot.topics().edit();
         int leftOut = 0;
         if (decidesTopics(broker, group)) {
-            boolean isChange = !broker.hasAllTopics() && broker.isChangeOfOneTopic();
-            if (broker.hasAllTopics() || dropsUnnamedTopics && !isChange) {
-                dropUnnamed(broker, topics);
-            }
-            if (!isChange) {
-                dropDeleted(broker, topics);
-            }
+            dropTopics(broker, dropsUnnamedTopics, topics);
             leftOut = putTopics(broker, group, isFirst || isNewVersion(broker), topics);
         }
         liveness.put(broker);
@@ -270,13 +267,7 @@ public final class RouteTable {
         int leftOut = 0;
         for (TopicConfig config : table.topics().values()) {
             int perm = isStandIn ? config.perm() & ~QueuePermission.WRITE : config.perm();
-            QueueData queues =
-                    new QueueData(
-                            broker.brokerName(),
-                            config.readQueueNums(),
-                            config.writeQueueNums(),
-                            perm,
-                            config.topicSysFlag());
+            QueueData queues = QueueData.of(broker.brokerName(), config).withPerm(perm);
             TopicOnBroker taken =
                     TopicOnBroker.open(
                                     queues,
@@ -298,6 +289,28 @@ public final class RouteTable {
     /** Compares the topics too, so that any later registration repairs a missed change. */
     private static boolean isOther(Optional<TopicOnBroker> known, TopicOnBroker taken) {
         return known.isEmpty() || !known.get().isSameRegistration(taken);
+    }
+
+    /** A group with acting masters may have closed its topics, which no digest shows. */
+    private boolean needsAllTopics(Registration broker, BrokerGroup before) {
+        return broker.changes().isPresent()
+                && (before.data().enableActingMaster()
+                        || !placed.wouldMatch(
+                                broker.brokerName(), broker.changes().get(), snapshot.topics()));
+    }
+
+    private void dropTopics(Registration broker, boolean dropsUnnamed, TopicIndex.Edit topics) {
+        if (broker.changes().isPresent()) {
+            for (String topic : broker.changes().get().deleted()) {
+                placed.remove(topic, broker.brokerName(), topics);
+            }
+            unconfirmedDeletions.remove(broker.brokerName()); // the digest vouches for the rest
+        } else if (broker.hasAllTopics() || !broker.isChangeOfOneTopic()) {
+            if (broker.hasAllTopics() || dropsUnnamed) {
+                dropUnnamed(broker, topics);
+            }
+            dropDeleted(broker, topics);
+        }
     }
 
     private void dropUnnamed(Registration broker, TopicIndex.Edit topics) {

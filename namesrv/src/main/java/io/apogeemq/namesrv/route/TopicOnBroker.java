@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.route;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.remoting.protocol.register.TopicChanges;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicQueueMapping;
 import java.util.Optional;
@@ -42,6 +43,11 @@ final class TopicOnBroker {
 
     Optional<TopicQueueMapping> mapping() {
         return mapping;
+    }
+
+    /** Brokers that send digests have no static topics, so one that is left here must not match. */
+    long digest(String topic) {
+        return TopicChanges.digestOf(topic, registered) + (mapping.isPresent() ? 1 : 0);
     }
 
     /** The queues as clients see them. */

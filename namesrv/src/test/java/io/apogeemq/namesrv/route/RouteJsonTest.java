@@ -8,6 +8,7 @@ import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -70,6 +71,7 @@ class RouteJsonTest {
                 plain.timeout(),
                 plain.topics(),
                 random.nextBoolean(),
+                Optional.empty(),
                 random.nextInt(8) == 0 ? List.of(text()) : List.of(),
                 plain.startMillis(),
                 plain.connection());

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /** A broker whose registrations a test builds step by step. Threads: immutable. */
 record TestBroker(
@@ -113,6 +114,7 @@ record TestBroker(
                 Duration.ofSeconds(10),
                 TopicConfigTable.of(version, topics),
                 false,
+                Optional.empty(),
                 List.of(),
                 RegisterBrokerRequestHeader.UNKNOWN_START,
                 connection);

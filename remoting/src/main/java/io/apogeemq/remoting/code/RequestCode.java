@@ -802,6 +802,14 @@ public final class RequestCode {
      */
     public static final int RETIRE_BROKER_NAME = 30_088;
 
+    /**
+     * Broker to name server: registers without the topics that are known there.
+     *
+     * <p>Fields: those of {@link #REGISTER_BROKER}. Body: {@code TopicChanges}. Answer: that of a
+     * registration, or the field {@code topicsDiffer} if the broker must send all topics.
+     */
+    public static final int REGISTER_CHANGES = 30_089;
+
     /** Admin tool to any server: what it is open to. */
     public static final int GET_ACCESS_STATE = 30_120;
 

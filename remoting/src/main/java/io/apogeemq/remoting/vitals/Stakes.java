@@ -125,6 +125,7 @@ public final class Stakes {
                     RequestCode.BATCH_ACK_MESSAGE,
                     RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
                     RequestCode.REGISTER_BROKER,
+                    RequestCode.REGISTER_CHANGES,
                     RequestCode.BROKER_HEARTBEAT,
                     RequestCode.ATTACH_REPLICA,
                     RequestCode.CONTROLLER_GET_NEXT_BROKER_ID,

@@ -6,6 +6,7 @@ import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
+import io.apogeemq.remoting.protocol.register.TopicChanges;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
@@ -14,6 +15,7 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -150,6 +152,19 @@ public final class SimulatedBroker implements AutoCloseable {
                 encoded = encode();
             }
             return encoded;
+        }
+
+        @Override
+        byte[] changes(Collection<String> names, DataVersion now) {
+            long digest =
+                    byName.values().stream()
+                            .mapToLong(
+                                    it ->
+                                            TopicChanges.digestOf(
+                                                    it.topicName(), QueueData.of(name, it)))
+                            .sum();
+            var changed = TopicConfigTable.of(now, names.stream().map(byName::get).toList());
+            return new TopicChanges(changed, List.of(), digest).toJson();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.protocol.route;
 
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
@@ -20,6 +21,16 @@ public record QueueData(
 
     public QueueData {
         Objects.requireNonNull(brokerName, "brokerName");
+    }
+
+    /** The queues of a topic with these settings. */
+    public static QueueData of(String brokerName, TopicConfig topic) {
+        return new QueueData(
+                brokerName,
+                topic.readQueueNums(),
+                topic.writeQueueNums(),
+                topic.perm(),
+                topic.topicSysFlag());
     }
 
     public static QueueData read(JsonObject in) {
