@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -35,19 +36,37 @@ final class AdminCalls {
     private final ClientConnections connections;
     private final Duration timeout;
     private final boolean hasNameServers;
+    private final Optional<Retries> retries;
 
     AdminCalls(ClientConnections connections, Duration timeout) {
         this(connections, timeout, true);
     }
 
     AdminCalls(ClientConnections connections, Duration timeout, boolean hasNameServers) {
+        this(connections, timeout, hasNameServers, Optional.empty());
+    }
+
+    private AdminCalls(
+            ClientConnections connections,
+            Duration timeout,
+            boolean hasNameServers,
+            Optional<Retries> retries) {
+        this.retries = retries;
         this.hasNameServers = hasNameServers;
         this.connections = connections;
         this.timeout = Durations.bounded(timeout);
     }
 
     AdminCalls withTimeout(Duration other) {
-        return new AdminCalls(connections, other, hasNameServers);
+        return new AdminCalls(connections, other, hasNameServers, retries);
+    }
+
+    AdminCalls with(Retries other) {
+        return new AdminCalls(connections, timeout, hasNameServers, Optional.of(other));
+    }
+
+    Optional<Retries> retries() {
+        return retries;
     }
 
     /** Addresses of all NameServers, for error messages. */
@@ -74,8 +93,15 @@ final class AdminCalls {
      * @throws ServerUnreachableException if there is no response
      */
     Answer ask(String what, String address, int code, CommandHeader header, byte[] body) {
-        var request = RemotingCommand.request(code, header, body);
-        return accepted(what, address, answer(what, address, request));
+        return repeating(
+                what,
+                address,
+                code,
+                to ->
+                        accepted(
+                                what,
+                                to,
+                                answer(what, to, RemotingCommand.request(code, header, body))));
     }
 
     Answer ask(String what, String address, int code, CommandHeader header) {
@@ -121,8 +147,19 @@ final class AdminCalls {
 
     /** Asks one NameServer after another until one responds successfully. */
     Answer askNameServers(String what, int code, CommandHeader header) {
-        var response = requireNameServers().call(() -> RemotingCommand.request(code, header));
-        return accepted(what, nameServers(), await(what, nameServers(), response));
+        Supplier<RemotingCommand> request = () -> RemotingCommand.request(code, header);
+        return repeating(
+                what,
+                nameServers(),
+                code,
+                all -> accepted(what, all, await(what, all, requireNameServers().call(request))));
+    }
+
+    private Answer repeating(
+            String what, String address, int code, Function<String, Answer> request) {
+        return retries.isPresent()
+                ? retries.get().ask(what, address, code, request)
+                : request.apply(address);
     }
 
     /** Sends a request to every NameServer; tries all before throwing the first error. */

@@ -3,9 +3,11 @@ package io.apogeemq.client.admin;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.client.connection.Durations;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.GroupName;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -126,6 +128,32 @@ public final class AdminClient implements AutoCloseable {
                 connections,
                 false,
                 new AdminCalls(connections, requireNonNull(timeout, "timeout")));
+    }
+
+    /**
+     * A client to use and close in place of this one. It repeats a request that a server refuses while it is overloaded or changes its role.
+     *
+     * @param patience the longest wait of one request
+     * @param notices gets a sentence when a wait begins, and when another master takes over
+     */
+    public AdminClient waiting(Duration patience, Consumer<String> notices) {
+        var retries =
+                new Retries(
+                        Durations.bounded(patience),
+                        notices,
+                        connections.clock(),
+                        cluster::brokers);
+        return new AdminClient(connections, ownsConnections, calls.with(retries));
+    }
+
+    /**
+     * Lets the address of each master among these brokers stand for its replica set, if this client is {@link #waiting}.
+     * Requests about topics, groups and users then go to the next master when the lead moves.
+     *
+     * @param brokers with the slaves; they replace those of an earlier call
+     */
+    public void followMasters(List<BrokerNode> brokers) {
+        calls.retries().ifPresent(it -> it.follow(brokers));
     }
 
     /** The connections, to share with producers and consumers. */

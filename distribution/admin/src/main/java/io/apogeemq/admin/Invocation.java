@@ -47,6 +47,9 @@ public final class Invocation implements AutoCloseable {
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** Long enough for the election after a master was killed. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
     private final Arguments arguments;
     private final Destination destination;
     private final Identity identity;
@@ -140,7 +143,8 @@ public final class Invocation implements AutoCloseable {
                     it -> secure(it.changingNameServers(this::nameServers));
             admin =
                     server.map(address -> AdminClient.direct(address, this::secure))
-                            .orElseGet(() -> AdminClient.connect(nameServers(), following));
+                            .orElseGet(() -> AdminClient.connect(nameServers(), following))
+                            .waiting(PATIENCE, this::warn);
         }
         return admin;
     }
@@ -171,7 +175,7 @@ public final class Invocation implements AutoCloseable {
 
     /** Makes the command use this client and its clock, and no other thread. */
     void use(AdminClient client) {
-        admin = client;
+        admin = client.waiting(PATIENCE, this::warn);
         fanout = new Fanout(Runnable::run);
     }
 

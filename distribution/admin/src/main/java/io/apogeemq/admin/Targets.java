@@ -91,6 +91,19 @@ public final class Targets extends Change {
         if (census.brokers().isEmpty()) {
             return ofAddresses(topics.addresses(topic, clusterName)); // says why there is none
         }
+        return following(call, census, rule);
+    }
+
+    /** Fails if a set of the topic is missing. It is for commands whose steps must stay with one master. */
+    public static void requireMastersOf(Invocation call, String topic) {
+        ofTopic(call, topic, Optional.empty(), IfMissing.REFUSE);
+        call.admin().followMasters(List.of());
+    }
+
+    private static Targets following(Invocation call, Census census, IfMissing rule) {
+        if (rule != IfMissing.SHOW) {
+            call.admin().followMasters(census.present());
+        }
         return of(census.masters(), census);
     }
 
@@ -120,8 +133,7 @@ public final class Targets extends Change {
 
     /** The masters of one cluster, or of all. */
     public static Targets ofMasters(Invocation call, Optional<String> clusterName, IfMissing rule) {
-        Census census = census(call, clusterName, rule, all -> all);
-        return of(census.masters(), census);
+        return following(call, census(call, clusterName, rule, all -> all), rule);
     }
 
     /** The replica sets of one cluster or of all, for a command that chooses its brokers itself. */

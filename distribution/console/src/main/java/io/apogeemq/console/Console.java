@@ -1,5 +1,6 @@
 package io.apogeemq.console;
 
+import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.doctor.Doctor;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Credentials;
@@ -164,12 +165,13 @@ public final class Console implements AutoCloseable {
     /** Never with the credentials of this process: they would be every visitor's. */
     private AdminClient connect(Credentials visitors) {
         return AdminClient.connect(
-                nameServers.get(),
-                settings ->
-                        settings.changingNameServers(nameServers)
-                                .credentials(visitors)
-                                .tls(config.tls().client())
-                                .ioThreads(1));
+                        nameServers.get(),
+                        settings ->
+                                settings.changingNameServers(nameServers)
+                                        .credentials(visitors)
+                                        .tls(config.tls().client())
+                                        .ioThreads(1))
+                .waiting(Census.PATIENCE, notice -> {});
     }
 
     private static void declare(Site all, AdminClient admin, Roster roster, Account payer) {

@@ -21,6 +21,25 @@ public final class Remarks {
         return remark.endsWith(MOVING);
     }
 
+    /** With SYSTEM_BUSY: the server has not begun the request. */
+    public static boolean isOverload(String remark) {
+        return remark.contains("]system busy");
+    }
+
+    /** With SERVICE_NOT_AVAILABLE: it is about the broker's role, and not its disk or its site. */
+    public static boolean isAboutRole(String remark) {
+        return remark.contains("master")
+                || remark.contains("slave")
+                || remark.endsWith("is starting")
+                || remark.endsWith("try again");
+    }
+
+    /** With SYSTEM_ERROR: the change may or may not last. */
+    public static boolean isUnconfirmed(String remark) {
+        return remark.startsWith("the change is in force")
+                || remark.contains("not known whether it takes effect");
+    }
+
     /** A bug of the server caused the refusal. */
     public static boolean isInternalError(String remark) {
         return remark.startsWith("internal error");

@@ -153,6 +153,13 @@ public record Census(
         return brokers.stream().filter(BrokerNode::isMaster).toList();
     }
 
+    /** The members of the sets that are not missing. */
+    public List<BrokerNode> present() {
+        return brokers.stream()
+                .filter(it -> missing.stream().noneMatch(set -> set.name.equals(it.brokerName())))
+                .toList();
+    }
+
     /** One cluster, with the missing sets that may belong to it. */
     public Census inCluster(String cluster) {
         return where(

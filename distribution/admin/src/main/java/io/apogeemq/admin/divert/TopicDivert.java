@@ -6,7 +6,6 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.Targets.IfMissing;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.growth.Brokers;
@@ -113,7 +112,7 @@ public final class TopicDivert {
                         options.rate(),
                         arguments.has("force"),
                         false);
-        Targets.ofTopic(call, topic, Optional.empty(), IfMissing.REFUSE); // or a part is left out
+        Targets.requireMastersOf(call, topic); // or a part is left out
         List<String> names = List.copyOf(brokers.placement(topic).keySet());
         brokers.requireAbleToRecord(names);
         DivertJobs started = jobs(names);

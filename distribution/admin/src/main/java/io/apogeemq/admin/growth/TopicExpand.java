@@ -66,7 +66,7 @@ public final class TopicExpand {
                         () -> {
                             ExpansionGoal goal = goal(call, session, topic, queues);
                             // A set that has left the routes may have queues of it too.
-                            Targets.ofTopic(call, topic, Optional.empty(), IfMissing.REFUSE);
+                            Targets.requireMastersOf(call, topic);
                             return goal.plan(session.brokers(), Optional.empty());
                         },
                         recorded -> new Expansion(session, recorded));

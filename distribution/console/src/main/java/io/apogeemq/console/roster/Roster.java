@@ -63,6 +63,7 @@ public final class Roster {
     public void recount(boolean isPartAccepted) {
         Census census =
                 Census.await(admin, fanout, isPartAccepted ? Duration.ZERO : PATIENCE, all -> all);
+        admin.followMasters(census.present());
         latest = new Count(census, admin.connections().clock().nanoTime());
     }
 
