@@ -59,6 +59,8 @@ class ApplyYamlTest {
         String plan = dryRun("topics:\n  t: &usual {queues: 3}\n" + lines(2000, "  t#: *usual"));
 
         assertTrue(plan.contains("changes: 4002"), plan);
+        assertTrue(plan.contains("total: 2001 topics"), plan);
+        assertEquals(2001, plan.lines().filter(it -> it.matches("all +create .*")).count());
     }
 
     @Test

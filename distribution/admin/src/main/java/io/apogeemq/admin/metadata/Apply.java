@@ -8,17 +8,25 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.WaitProgress;
+import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.operation.UserEdit;
 import io.apogeemq.admin.user.ChangeFollowUp;
+import io.apogeemq.client.admin.ServerUnreachableException;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.NameServersUnreachableException;
+import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.ResponseCode;
+import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,7 +35,7 @@ import org.apache.commons.cli.Option;
 /**
  * Gives a cluster the settings, topics, groups and users of YAML files. Nothing is changed unless all files are valid and all masters answer.
  *
- * <p>Threads: confined to the main thread.
+ * <p>Threads: the main thread, and one for each replica set, which has one request under way.
  */
 public final class Apply {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -37,7 +45,11 @@ public final class Apply {
     private final long beganNanos;
     private final ApplyFile file;
     private final Set<ImportPlan.Change> made = new LinkedHashSet<>(); // by all attempts
+    private final Map<List<String>, ImportPlan.Change> unsure =
+            new LinkedHashMap<>(); // of failed ones
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
     private final WaitProgress progress;
+    private OptionalLong disturbedNanos = OptionalLong.empty();
 
     private Apply(Invocation call) {
         this.call = call;
@@ -72,7 +84,7 @@ public final class Apply {
                 "brokers", "replica sets that must have a master (default: all known ones)");
     }
 
-    static List<ReplicaSet> replicaSets(Invocation call) {
+    static List<ReplicaSet> replicaSets(Invocation call, Duration patience) {
         Set<String> expected =
                 call.arguments().text("brokers").stream()
                         .flatMap(it -> Stream.of(it.split("[,;\\s]+")))
@@ -89,7 +101,7 @@ public final class Apply {
                                                                 it.nameServers()
                                                                         .equals(call.nameServers()))
                                                 .flatMap(Context::clusterName));
-        return ReplicaSet.allOf(call, cluster, expected);
+        return ReplicaSet.allOf(call, cluster, expected, patience);
     }
 
     private void run() {
@@ -110,7 +122,11 @@ public final class Apply {
         boolean isDryRun = call.arguments().has("dryRun");
         ApplyPlan plan;
         try {
-            plan = file.plan(call.admin(), replicaSets(call), call.credentials().accessKey());
+            plan =
+                    file.plan(
+                            call.admin(),
+                            replicaSets(call, Duration.ZERO),
+                            call.credentials().accessKey());
             if (!isDryRun) {
                 plan.fixOrders();
             }
@@ -125,16 +141,52 @@ public final class Apply {
         List<ApplyPlan.Undeclared> undeclared = plan.undeclared();
         Targets targets = Targets.ofAddresses(plan.addresses());
         if (!isDryRun) {
-            targets.each(address -> plan.applyTo(address, call::warn));
+            targets.together(call.fanout(), address -> plan.applyTo(address, this::warnOnce));
+            targets.together(call.fanout(), address -> plan.applyToSigner(address, this::warnOnce));
         }
-        List<String> done = targets.done();
-        plan.changes().stream().filter(it -> done.contains(it.broker())).forEach(made::add);
+        noteMade(plan, targets.done());
         boolean canStillSign = followUp(plan);
         if (canStillSign && targets.failures().values().stream().anyMatch(this::waitsAfter)) {
             return false;
         }
         report(plan, undeclared, targets, isDryRun);
         return true;
+    }
+
+    private void warnOnce(String text) {
+        if (warned.add(text)) {
+            call.warn(text);
+        }
+    }
+
+    /** A failed attempt has made those of its changes that the next plan lacks. */
+    private void noteMade(ApplyPlan plan, List<String> done) {
+        List<ImportPlan.Change> changes = plan.changes();
+        changes.forEach(it -> unsure.remove(plan.keyOf(it)));
+        made.addAll(unsure.values());
+        unsure.clear();
+        for (ImportPlan.Change change : changes) {
+            if (done.contains(change.broker())) {
+                made.add(change);
+            } else {
+                unsure.put(plan.keyOf(change), change);
+            }
+        }
+    }
+
+    /** Without {@code --wait}, the command still outlasts a hand-over or an election. */
+    private boolean hasTimeFor(MqException failure) {
+        long now = call.clock().nanoTime();
+        if (call.arguments().has("wait")) {
+            return now - beganNanos < waitNanos;
+        }
+        disturbedNanos = OptionalLong.of(disturbedNanos.orElse(now));
+        boolean mayPass =
+                failure instanceof ReplicaSet.NoMaster
+                        || failure instanceof ServerUnreachableException
+                        || (failure instanceof BrokerRefusedException
+                                && failure.category() == ErrorCategory.BUSY);
+        return mayPass && now - disturbedNanos.getAsLong() < Census.PATIENCE.toNanos();
     }
 
     /** Does for changed super users what updateUser does. Returns whether this run's password is still valid. */
@@ -154,7 +206,7 @@ public final class Apply {
         boolean isFinal =
                 failure instanceof BrokerRefusedException refused
                         && refused.code() == ResponseCode.INVALID_PARAMETER;
-        if (isFinal || call.clock().nanoTime() - beganNanos >= waitNanos) {
+        if (isFinal || !hasTimeFor(failure)) {
             return false;
         }
         String stage =
@@ -185,7 +237,7 @@ public final class Apply {
                                                     it -> lists.strings(it.kind(), it.names()));
                                             lists.endObject();
                                         }),
-                out -> ImportMetadata.print(out, List.copyOf(made)));
+                out -> ChangeTable.print(out, made, plan.addresses()));
         if (plan.hasSeveralSets() && made.stream().anyMatch(it -> !it.kind().equals("setting"))) {
             call.line("queues and quotas count on each replica set");
         }

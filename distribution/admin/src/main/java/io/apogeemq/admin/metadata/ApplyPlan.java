@@ -23,9 +23,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The difference between a YAML file and a cluster, and the requests that remove it. Threads: confined to its creator. */
+/** The difference between a YAML file and a cluster, and the requests that remove it. Threads: one at a time for each address. */
 final class ApplyPlan {
     private static final int NAMES_SHOWN = 5;
+
+    /** Of topics or groups. A broker makes no other change while it stores them. */
+    private static final int MOST_IN_A_REQUEST = 500;
 
     private final AdminClient admin;
     private final List<ReplicaSet> sets;
@@ -72,6 +75,17 @@ final class ApplyPlan {
                         users.keySet().stream(), changes().stream().map(ImportPlan.Change::broker))
                 .distinct()
                 .toList();
+    }
+
+    /** The same change as it would be named after a hand-over. */
+    List<String> keyOf(ImportPlan.Change change) {
+        String place =
+                sets.stream()
+                        .filter(it -> it.address().equals(change.broker()))
+                        .map(ReplicaSet::name)
+                        .findAny()
+                        .orElse(change.broker());
+        return List.of(place, change.kind(), change.name(), change.details());
     }
 
     boolean hasSeveralSets() {
@@ -179,6 +193,7 @@ final class ApplyPlan {
         orders.forEach(admin.topics()::mergeOrder);
     }
 
+    /** Leaves out the user who signs. */
     void applyTo(String address, Consumer<String> warnings) {
         // First, because a topic's retention may need the longer fileReservedTime.
         settings.values().forEach(it -> it.applyTo(address, warnings));
@@ -189,8 +204,15 @@ final class ApplyPlan {
         if (!inherited.isEmpty()) {
             admin.growth().putSettings(address, inherited);
         }
-        tables.of(address).applyTo(admin, address);
-        users.get(address).apply(warnings);
+        tables.of(address).applyTo(admin, address, MOST_IN_A_REQUEST);
+        users.get(address).applyToOthers(warnings);
+    }
+
+    /** Call when all sets have the rest: they soon learn a new password from each other, and refuse the old one. */
+    void applyToSigner(String address, Consumer<String> warnings) {
+        if (users.containsKey(address)) {
+            users.get(address).applyToSigner(warnings);
+        }
     }
 
     private boolean isUnused(String topic) {

@@ -5,8 +5,6 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.output.TextTable;
-import java.io.PrintStream;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,7 +60,7 @@ public final class ImportMetadata {
         List<ImportPlan.Change> changes =
                 plan.changes().stream().filter(it -> reached.contains(it.broker())).toList();
         if (!call.isJson()) {
-            print(call.out(), changes);
+            ChangeTable.print(call.out(), changes, targets.addresses());
         }
         targets.finish(
                 call,
@@ -76,17 +74,5 @@ public final class ImportMetadata {
                         : isDryRun
                                 ? "dry run, nothing was changed; changes: " + changes.size()
                                 : "import success; changes: " + changes.size());
-    }
-
-    static void print(PrintStream out, List<ImportPlan.Change> changes) {
-        if (!changes.isEmpty()) {
-            TextTable.of(changes)
-                    .column("#Broker", 22, ImportPlan.Change::broker)
-                    .column("#Action", 8, ImportPlan.Change::action)
-                    .column("#Kind", 6, ImportPlan.Change::kind)
-                    .column("#Name", 32, ImportPlan.Change::name)
-                    .column("#Details", 8, ImportPlan.Change::details)
-                    .print(out);
-        }
     }
 }

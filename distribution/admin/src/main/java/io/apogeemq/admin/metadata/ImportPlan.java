@@ -36,6 +36,7 @@ final class ImportPlan {
     private final Map<String, SortedMap<String, SubscriptionGroupConfig>> groups = new HashMap<>();
     private final Map<String, List<Setting>> settings = new HashMap<>();
     private final Map<String, List<Setting>> inherited = new HashMap<>();
+    private final Map<String, Set<Setting>> oldSettings = new HashMap<>();
     private boolean isComplete = true;
 
     /**
@@ -276,7 +277,9 @@ final class ImportPlan {
                                 + " is left out: broker "
                                 + address
                                 + " is Apache's or of an earlier release");
-            } else if (!old.get().contains(setting)) {
+            } else if (!oldSettings
+                    .computeIfAbsent(address, it -> new HashSet<>(old.get()))
+                    .contains(setting)) {
                 byAddress.get(address).add(setting);
                 boolean isOfGroup = !setting.group().isEmpty();
                 changes.add(

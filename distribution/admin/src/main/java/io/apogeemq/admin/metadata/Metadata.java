@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -115,24 +116,30 @@ record Metadata(
 
     /** Creates or updates the topics on a broker, then the groups; each of the two all or none. */
     void applyTo(AdminClient admin, String address) {
+        applyTo(admin, address, Integer.MAX_VALUE);
+    }
+
+    /** The same with at most so many in a request. */
+    void applyTo(AdminClient admin, String address, int most) {
         BrokerContents broker = admin.cluster().contents(address);
-        if (!topics.isEmpty()) {
-            broker.updateTopics(
-                    topics.values().stream()
-                            .map(it -> it.withAttributes(asChanges(it.attributes())))
-                            .toList());
+        inParts(
+                topics.values().stream()
+                        .map(it -> it.withAttributes(asChanges(it.attributes())))
+                        .toList(),
+                most,
+                broker::updateTopics);
+        inParts(
+                groups.values().stream()
+                        .map(it -> it.toBuilder().attributes(asChanges(it.attributes())).build())
+                        .toList(),
+                most,
+                broker::updateGroups);
+        inParts(settings.orElse(List.of()), most, it -> admin.growth().putSettings(address, it));
+    }
+
+    private static <T> void inParts(List<T> all, int most, Consumer<List<T>> request) {
+        for (int from = 0; from < all.size(); from += most) {
+            request.accept(all.subList(from, Math.min(all.size(), from + most)));
         }
-        if (!groups.isEmpty()) {
-            broker.updateGroups(
-                    groups.values().stream()
-                            .map(
-                                    it ->
-                                            it.toBuilder()
-                                                    .attributes(asChanges(it.attributes()))
-                                                    .build())
-                            .toList());
-        }
-        settings.filter(it -> !it.isEmpty())
-                .ifPresent(it -> admin.growth().putSettings(address, it));
     }
 }

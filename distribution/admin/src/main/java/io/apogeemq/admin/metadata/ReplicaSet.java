@@ -3,7 +3,6 @@ package io.apogeemq.admin.metadata;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
-import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.RetentionKeys;
@@ -40,6 +39,17 @@ record ReplicaSet(
         List<String> slaves,
         Map<String, String> config,
         Optional<Map<String, String>> stored) {
+    /** An election may end this. */
+    static final class NoMaster extends MqException {
+        private static final long serialVersionUID = 1L;
+
+        NoMaster(Set<String> sets) {
+            super(
+                    ErrorCategory.BUSY,
+                    sets
+                            + " has no master; try again when it has one. If it is gone for good, name the other replica sets with --brokers");
+        }
+    }
 
     /**
      * Asks every master of a cluster. Fails if a set has none, because it may hold a topic that seems to be new.
@@ -47,12 +57,14 @@ record ReplicaSet(
      * @param expected if there are any, other sets without a member count as retired
      */
     static List<ReplicaSet> allOf(
-            Invocation call, Optional<String> clusterName, Set<String> expected) {
+            Invocation call,
+            Optional<String> clusterName,
+            Set<String> expected,
+            Duration patience) {
         AdminClient admin = call.admin();
         String cluster = clusterName.orElseGet(() -> onlyCluster(admin));
         Set<String> missing = new TreeSet<>(expected);
         if (expected.isEmpty()) {
-            Duration patience = call.arguments().has("wait") ? Duration.ZERO : Census.PATIENCE;
             Targets.await(call, patience, all -> all.inCluster(cluster))
                     .missing()
                     .forEach(it -> missing.add(it.name()));
@@ -62,11 +74,9 @@ record ReplicaSet(
         List<BrokerNode> masters = brokers.stream().filter(BrokerNode::isMaster).toList();
         masters.forEach(it -> missing.remove(it.brokerName()));
         if (!missing.isEmpty()) {
-            throw new MqException(
-                    ErrorCategory.BUSY,
-                    missing
-                            + " has no master; try again when it has one. If it is gone for good, name the other replica sets with --brokers");
+            throw new NoMaster(missing);
         }
+        admin.followMasters(brokers);
         return masters.stream()
                 .map(it -> of(admin, it.brokerName(), it.address(), slavesOf(it, brokers)))
                 .toList();

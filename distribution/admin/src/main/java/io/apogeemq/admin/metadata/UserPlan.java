@@ -6,9 +6,11 @@ import io.apogeemq.common.access.PolicyType;
 import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.UserType;
+import io.apogeemq.remoting.protocol.user.AclInfo;
 import io.apogeemq.remoting.protocol.user.UserInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,17 +18,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** What the declared users change on one master. Threads: confined to its creator. */
+/** What the declared users change on one master. Threads: one at a time. */
 final class UserPlan {
+    /** For so many, a request each is cheaper than the list of all rules. */
+    private static final int FEW_USERS = 10;
+
     private final Users users;
     private final String address;
     private final List<ImportPlan.Change> changes = new ArrayList<>();
     private final List<Supplier<String>> steps = new ArrayList<>(); // each returns a warning
     private final List<String> notes = new ArrayList<>();
     private final List<UserEdit> editedSuperUsers = new ArrayList<>();
+    private int stepsOfOthers; // those before the signer's
 
     /** @param signer comes last, since its new password ends the one that this run signs with */
     UserPlan(Users users, String address, List<DeclaredUser> declared, String signer) {
@@ -38,6 +45,10 @@ final class UserPlan {
         Map<String, UserInfo> present =
                 users.list(address, "").stream()
                         .collect(Collectors.toMap(UserInfo::username, it -> it));
+        Function<String, List<Rule>> rulesOf =
+                declared.size() > FEW_USERS
+                        ? allRules(users, address)
+                        : name -> users.rules(address, name);
         for (DeclaredUser user :
                 declared.stream()
                         .sorted(Comparator.comparing(it -> it.edit().name().equals(signer)))
@@ -51,11 +62,21 @@ final class UserPlan {
                                 "this would lock out the user who applies the file; sign as another super user");
             }
             if (present.containsKey(edit.name())) {
-                update(user, present.get(edit.name()));
+                update(user, present.get(edit.name()), rulesOf.apply(edit.name()));
             } else {
                 create(user);
             }
+            if (!edit.name().equals(signer)) {
+                stepsOfOthers = steps.size();
+            }
         }
+    }
+
+    /** The rules of each user of a broker, from one request. */
+    static Function<String, List<Rule>> allRules(Users users, String address) {
+        Map<String, AclInfo> acls = new HashMap<>();
+        users.acls(address, "", "").forEach(it -> acls.put(it.username(), it));
+        return name -> acls.containsKey(name) ? acls.get(name).rules() : List.of();
     }
 
     List<ImportPlan.Change> changes() {
@@ -70,8 +91,16 @@ final class UserPlan {
         return editedSuperUsers;
     }
 
-    void apply(Consumer<String> warnings) {
-        for (Supplier<String> step : steps) {
+    void applyToOthers(Consumer<String> warnings) {
+        take(steps.subList(0, stepsOfOthers), warnings);
+    }
+
+    void applyToSigner(Consumer<String> warnings) {
+        take(steps.subList(stepsOfOthers, steps.size()), warnings);
+    }
+
+    private void take(List<Supplier<String>> part, Consumer<String> warnings) {
+        for (Supplier<String> step : part) {
             String warning = step.get();
             if (!warning.isEmpty() && !warning.equals(UserEdit.NO_WARNING)) {
                 warnings.accept(address + ": " + warning);
@@ -105,10 +134,10 @@ final class UserPlan {
         putRules(user, List.of());
     }
 
-    private void update(DeclaredUser user, UserInfo old) {
+    private void update(DeclaredUser user, UserInfo old, List<Rule> rules) {
         String name = old.username();
         int stepsBefore = steps.size();
-        putRules(user, users.rules(address, name));
+        putRules(user, rules);
         var edit =
                 new UserEdit(
                         name,

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.metadata;
 
 import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.admin.operation.SettingValue;
 import io.apogeemq.broker.config.SetKeys;
@@ -49,7 +50,7 @@ final class YamlExport {
 
     YamlExport(Invocation call) {
         this.call = call;
-        this.sets = Apply.replicaSets(call);
+        this.sets = Apply.replicaSets(call, Census.PATIENCE);
         sets.forEach(it -> Metadata.requireNoPlan(Metadata.plans(call.admin(), it.address())));
     }
 
@@ -218,16 +219,14 @@ final class YamlExport {
     /** Without those that a broker's own files define. */
     private Map<String, Object> usersAt(String address) {
         Map<String, Object> users = new TreeMap<>();
+        var rulesOf = UserPlan.allRules(call.admin().users(), address);
         for (UserInfo user : call.admin().users().list(address, "")) {
             if (user.source().isEmpty()) {
                 Map<String, Object> members = new LinkedHashMap<>();
                 members.put("type", user.userType());
                 members.put("enabled", user.isEnabled());
                 List<Object> rules = new ArrayList<>();
-                call.admin()
-                        .users()
-                        .rules(address, user.username())
-                        .forEach(it -> rules.add(rule(it)));
+                rulesOf.apply(user.username()).forEach(it -> rules.add(rule(it)));
                 members.put("rules", rules);
                 users.put(user.username(), members);
             }

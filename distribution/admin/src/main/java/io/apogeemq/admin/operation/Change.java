@@ -1,5 +1,6 @@
 package io.apogeemq.admin.operation;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -70,11 +72,26 @@ public class Change {
     /** Applies the change to each broker. */
     public void each(Consumer<String> change) {
         for (String address : addresses) {
-            try {
-                change.accept(address);
-            } catch (MqException e) {
-                failures.put(address, e);
-            }
+            failureOf(change, address).ifPresent(it -> failures.put(address, it));
+        }
+    }
+
+    /** Like {@link #each}, but at once, and only where nothing has failed yet. */
+    public void together(Fanout fanout, Consumer<String> change) {
+        List<String> open = done();
+        List<Optional<MqException>> outcomes = fanout.each(open, it -> failureOf(change, it));
+        for (int i = 0; i < open.size(); i++) {
+            String address = open.get(i);
+            outcomes.get(i).ifPresent(it -> failures.put(address, it));
+        }
+    }
+
+    private static Optional<MqException> failureOf(Consumer<String> change, String address) {
+        try {
+            change.accept(address);
+            return Optional.empty();
+        } catch (MqException e) {
+            return Optional.of(e);
         }
     }
 
