@@ -10,6 +10,7 @@ import io.apogeemq.store.queue.ConsumeQueueTable;
 import io.apogeemq.store.read.ArchivedQueues;
 import io.apogeemq.store.read.ArchivedQueues.Matches;
 import io.apogeemq.store.read.EntryFilter;
+import io.apogeemq.store.read.LogQueue;
 import io.apogeemq.store.read.MessageReader;
 import io.apogeemq.store.read.QueueRead;
 import io.apogeemq.store.read.QueueRead.Later;
@@ -91,6 +92,20 @@ public final class WholeQueues {
             }
         }
         return read;
+    }
+
+    /** Where the entry of a plain or packed queue points, or NONE. Does not read the log. */
+    public long entryTarget(String topic, int queueId, long queueOffset) {
+        if (!(log.find(topic, queueId) instanceof LogQueue.OfTopic it)) {
+            return NONE;
+        }
+        long known = it.queue().knownPhysicalOffset(queueOffset);
+        return known >= 0 ? known : Math.max(NONE, reader.physicalOffset(it.queue(), queueOffset));
+    }
+
+    /** The store time of the record at an {@link #entryTarget}, or NONE. */
+    public long storeTimestampAt(long physicalOffset) {
+        return reader.storeTimestampAt(physicalOffset, NONE);
     }
 
     /** Whether the records of a queue show their offsets in it. If not, those of one read have no gap. */

@@ -25,13 +25,13 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageReads;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * LIST_GROUP_SUMMARIES (30095): a row for each group of applications, so that a list of thousands
@@ -71,11 +71,11 @@ final class GroupSummaryRequests {
     }
 
     private GroupSummaries page(String afterGroup) {
-        LagCalculator.Reading reading = calculator.read();
+        LagCalculator.Reading reading = calculator.read(true);
         List<GroupSummary> rows = new ArrayList<>();
         int names = 0;
-        for (String group : groupNames().tailSet(afterGroup, false)) {
-            if (names >= NAMES_PER_PAGE) {
+        for (String group : namesAfter(afterGroup)) {
+            if (names >= NAMES_PER_PAGE || (names > 0 && reading.hasReadMuch())) {
                 return new GroupSummaries(rows, false);
             }
             GroupSummary row = summary(reading, group);
@@ -86,15 +86,16 @@ final class GroupSummaryRequests {
     }
 
     /** Dead letters can outlast their group. */
-    private NavigableSet<String> groupNames() {
-        var names = new TreeSet<>(groups.configs().table().groups().keySet());
-        for (String topic : store.queueCounts().keySet()) {
-            if (TopicName.isDeadLetter(topic) && topics.find(topic).isPresent()) {
-                GroupName.ofRetryOrDeadLetterTopic(topic).ifPresent(names::add);
-            }
-        }
-        names.removeIf(GroupName::isSystem);
-        return names;
+    private List<String> namesAfter(String last) {
+        Stream<String> withLetters =
+                topics.names()
+                        .filter(it -> TopicName.isDeadLetter(it) && store.maxOffset(it, 0) > 0)
+                        .flatMap(it -> GroupName.ofRetryOrDeadLetterTopic(it).stream());
+        return Stream.concat(groups.configs().names().stream(), withLetters)
+                .filter(it -> it.compareTo(last) > 0 && !GroupName.isSystem(it))
+                .sorted()
+                .distinct()
+                .toList();
     }
 
     private GroupSummary summary(LagCalculator.Reading reading, String group) {
@@ -140,8 +141,8 @@ final class GroupSummaryRequests {
                 ? Letters.NONE
                 : new Letters(
                         queue.stored(),
-                        store.storeTimestamp(topic, 0, queue.minOffset()),
-                        store.storeTimestamp(topic, 0, queue.maxOffset() - 1),
+                        calculator.timeAtEnd(topic, 0, queue.minOffset()),
+                        calculator.timeAtEnd(topic, 0, queue.maxOffset() - 1),
                         queue.count(LetterState.OPEN),
                         true);
     }

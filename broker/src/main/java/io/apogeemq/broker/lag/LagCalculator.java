@@ -30,7 +30,6 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,11 +37,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
 /**
  * The one calculation of lag. It needs no member of a group, and its cost does not depend on the
- * size of a backlog: for each queue it reads the store times of two messages. Messages that a group's
+ * size of a backlog: it reads at most two messages of a queue, and for a sum only the oldest of the topic.
+ * Messages that a group's
  * filter does not want are no lag: see {@link WantedMessages}.
  *
  * <p>Threads: any that may block on the disk.
@@ -52,7 +53,11 @@ final class LagCalculator {
     private static final Lag NO_LAG =
             new Lag(0, 0, 0, 0, OptionalLong.of(0), UNKNOWN, UNKNOWN, UNKNOWN);
 
-    private record Row(String group, String topic) {}
+    /** In place of a group, for the messages at the ends of a queue. */
+    private static final String NO_GROUP = "";
+
+    /** Even from a slow disk, a page then comes within the time for which tools wait. */
+    private static final int READS_PER_PAGE = 2_000;
 
     private final FeatureHost host;
     private final MessageStore store;
@@ -65,12 +70,15 @@ final class LagCalculator {
     private final Optional<WaitingRetries> retries;
     private final WantedMessages wanted;
     private final BrokerStats stats;
-    private final Map<Row, Pace> paces = new ConcurrentHashMap<>();
+    private final Paces paces;
+    private final Map<Row, KnownMessages> known = new ConcurrentHashMap<>();
+    private final LongAdder reads = new LongAdder();
 
     /** @param retries of a master */
     LagCalculator(Core core, Optional<WaitingRetries> retries) {
         this.core = core;
         this.wanted = new WantedMessages(core);
+        this.paces = new Paces(core, wanted);
         this.progress = core.progress();
         this.stats = core.stats().counters();
         this.host = core.host();
@@ -120,7 +128,7 @@ final class LagCalculator {
                 long waiting = isRetry ? waitingIn(topic) : 0;
                 try {
                     topics.find(topic)
-                            .map(it -> backlog(group, it, budget, waiting, byQueue, isWanted))
+                            .map(it -> backlog(group, it, budget, waiting, byQueue))
                             .filter(it -> !isRetry || hasRetried || it.messages() > 0)
                             .ifPresent(all::add);
                 } catch (UncheckedIOException e) { // one bad file must not hide the other topics
@@ -141,35 +149,25 @@ final class LagCalculator {
             TopicConfig config,
             WantedMessages.Budget budget,
             long waiting,
-            boolean byQueue,
-            BooleanSupplier isWanted) {
+            boolean byQueue) {
         String topic = config.topicName();
-        var counts = new QueueCounts(core, group, config, wanted.counter(group, topic, budget));
+        var counts = counts(group, config, wanted.counter(group, topic, budget));
+        List<QueueCounts.Open> opens = counts.opens();
         long ready = 0;
         long inFlight = 0;
         long putOff = 0;
         long lost = 0;
-        long oldest = 0;
-        long oldestReady = 0;
         List<Long> behind = byQueue ? new ArrayList<>() : List.of();
         List<Backlog.Level> levels = config.hasPriorities() ? new ArrayList<>() : List.of();
-        for (int queueId = 0; queueId < counts.queues() && isWanted.getAsBoolean(); queueId++) {
-            QueueCounts.Open open = counts.open(queueId);
+        for (int queueId = 0; queueId < counts.queues(); queueId++) {
+            QueueCounts.Open open = opens.get(queueId);
             QueueStanding at = open.at();
-            long age = open.oldest() < at.end() ? counts.leastAge(queueId, open.oldest()) : 0;
-            if (open.firstReady() < at.end()) {
-                long readyAge =
-                        open.firstReady() == open.oldest()
-                                ? age
-                                : counts.leastAge(queueId, open.firstReady());
-                oldestReady = Math.max(oldestReady, readyAge);
-            }
-            oldest = Math.max(oldest, age);
             ready += open.ready();
             inFlight += open.inFlight();
             putOff += open.putOff();
             lost += counts.lost(at, queueId);
             if (config.hasPriorities()) {
+                long age = open.oldest() < at.end() ? counts.leastAge(queueId, open.oldest()) : 0;
                 levels.add(new Backlog.Level(open.ready() + open.inFlight() + open.putOff(), age));
             }
             if (byQueue) {
@@ -185,54 +183,53 @@ final class LagCalculator {
                 waiting + putOff,
                 lost,
                 unreadable,
-                oldest,
-                oldestReady,
+                counts.highestAge(opens, QueueCounts.Open::oldest),
+                counts.highestAge(opens, QueueCounts.Open::firstReady),
                 behind,
                 levels);
     }
 
-    /** Begins a reading of all figures. */
-    Reading read() {
-        return new Reading();
+    QueueCounts counts(String group, TopicConfig topic, WantedMessages.Counter counter) {
+        return new QueueCounts(core, group, topic, counter, known(group, topic.topicName()));
+    }
+
+    /** A name without offsets costs no memory, because anybody can make one up. */
+    private KnownMessages known(String group, String topic) {
+        var row = new Row(group, topic);
+        KnownMessages found = known.get(row);
+        if (found == null) {
+            found = new KnownMessages(store, host.clock(), topic, reads);
+            if (isKept(row)) {
+                known.put(row, found);
+            }
+        }
+        return found;
+    }
+
+    private boolean isKept(Row row) {
+        return topics.find(row.topic()).isPresent()
+                && (row.group().equals(NO_GROUP)
+                        || offsets.queueIdBound(row.group(), row.topic()) > 0);
+    }
+
+    long timeAtEnd(String topic, int queueId, long queueOffset) {
+        return known(NO_GROUP, topic).storeTimestamp(queueId, queueOffset);
+    }
+
+    /**
+     * Begins a reading of all figures.
+     *
+     * @param isBrief whether the times of single queues may be left out
+     */
+    Reading read(boolean isBrief) {
+        return new Reading(isBrief);
     }
 
     /** Samples how far all groups are, and forgets those that are gone. Reads no file. */
     void samplePaces() {
-        Set<Row> present = new HashSet<>();
-        for (String group : progress.groups()) {
-            for (String topic : progress.topicsOf(group)) {
-                present.add(new Row(group, topic));
-                wanted.remember(group, topic);
-                topics.find(topic).ifPresent(it -> paceOf(group, it).add(sample(group, it)));
-            }
+        if (paces.takeRound()) {
+            known.keySet().removeIf(row -> !isKept(row));
         }
-        paces.keySet().retainAll(present);
-        wanted.retain((group, topic) -> present.contains(new Row(group, topic)));
-    }
-
-    private Pace paceOf(String group, TopicConfig topic) {
-        return paces.computeIfAbsent(new Row(group, topic.topicName()), row -> new Pace());
-    }
-
-    private Pace.Sample sample(String group, TopicConfig topic) {
-        Reader reader = progress.of(group, topic.topicName());
-        long committed = 0;
-        long end = 0;
-        long epoch = (long) topic.readQueueNums() << Integer.SIZE;
-        for (int queueId = 0; queueId < topic.readQueueNums(); queueId++) {
-            var at = reader.standing(queueId);
-            // Not next(): what retention deletes is no progress. Nor is a group's first offset.
-            committed += at.open().map(it -> it.next() - it.count()).orElse(at.committed());
-            end += at.end();
-            epoch += reader.resets(queueId) + (at.hasOffset() ? 1 : 0);
-        }
-        return new Pace.Sample(
-                host.clock().millis(),
-                committed,
-                end,
-                epoch,
-                stats.deliveredTotal(group, topic.topicName()),
-                stats.passedOnTotal(group, topic.topicName()));
     }
 
     /** The figures of many groups at about one time. Confined to one thread. */
@@ -241,18 +238,42 @@ final class LagCalculator {
         private final long logFileBytes =
                 host.live().values().bytes(BrokerConfigKeys.MAPPED_FILE_SIZE_COMMIT_LOG);
         private final WantedMessages.Budget budget = new WantedMessages.Budget();
+        private final long readsBefore = reads.sum();
+        private final boolean isBrief;
         private boolean areRetriesFresh;
 
-        private Reading() {}
+        private Reading(boolean isBrief) {
+            this.isBrief = isBrief;
+        }
 
-        /** In the topics in which the group has offsets, and in its retry topic. */
+        /** Whether a page should end. The reads of other readings count too, since they share the disk. */
+        boolean hasReadMuch() {
+            return reads.sum() - readsBefore >= READS_PER_PAGE;
+        }
+
+        /** In the topics in which the group has offsets, and in its retry topic if that is used. */
         List<TopicLag> ofGroup(String group) {
             SortedSet<String> names = topicsOf(group);
-            names.add(GroupName.retryTopic(group)); // retries wait before there is an offset
-            return names.stream()
-                    .flatMap(it -> topics.find(it).stream())
-                    .map(it -> of(group, it))
-                    .toList();
+            String retryTopic = GroupName.retryTopic(group);
+            names.add(retryTopic); // retries wait before there is an offset
+            List<TopicLag> lags = new ArrayList<>(names.size());
+            for (String name : names) {
+                topics.find(name)
+                        .filter(it -> !name.equals(retryTopic) || !isUnused(group, it))
+                        .ifPresent(it -> lags.add(of(group, it)));
+            }
+            return lags;
+        }
+
+        /** Most retry topics have never had a message, and add nothing to a sum. */
+        private boolean isUnused(String group, TopicConfig retryTopic) {
+            String name = retryTopic.topicName();
+            return retryTopic.readQueueNums() == 1
+                    && retryTopic.writeQueueNums() == 1
+                    && store.maxOffset(name, 0) == 0
+                    && waitingRetries(name).orElse(1) == 0
+                    && !groups.isReadForbidden(group, name)
+                    && unreadable(group, retryTopic) == 0;
         }
 
         TopicLag of(String group, TopicConfig topic) {
@@ -262,21 +283,21 @@ final class LagCalculator {
 
             Reader reader = progress.of(group, name);
             WantedMessages.Counter counter = wanted.counter(group, name, budget);
-            var counts = new QueueCounts(core, group, topic, counter);
+            var counts = counts(group, topic, counter);
             if (counts.isBroadcasting()) {
                 return new TopicLag(
                         group,
                         name,
                         host.identity().brokerName(),
                         NO_LAG,
-                        counts.lags(),
+                        counts.lags(isBrief),
                         isPaused,
                         true,
                         false,
                         reader.isPopping(),
                         Optional.of(
                                 throughput(
-                                        paceOf(group, topic).speeds(sample(group, topic)),
+                                        paces.of(group, topic).speeds(paces.sample(group, topic)),
                                         name,
                                         false,
                                         false)),
@@ -287,7 +308,7 @@ final class LagCalculator {
                     name.equals(GroupName.retryTopic(group))
                             ? waitingRetries(name)
                             : OptionalLong.of(counts.putOff());
-            List<QueueLag> queues = counts.lags();
+            List<QueueLag> queues = counts.lags(isBrief);
             // The pace is measured in offsets, so the way to go must be too.
             long distance =
                     queues.stream()
@@ -302,8 +323,8 @@ final class LagCalculator {
             // A failed message moves the offset too, so the pace would call that progress.
             boolean isFailing =
                     sum.behind() + waiting.orElse(0) > 0 && stats.failures(group).areNearlyAll();
-            Pace pace = paceOf(group, topic);
-            Pace.Sample now = sample(group, topic);
+            Pace pace = paces.of(group, topic);
+            Pace.Sample now = paces.sample(group, topic);
             OptionalLong catchUp =
                     isFailing || (isPaused && sum.ready() > 0)
                             ? OptionalLong.of(Lag.NEVER)
@@ -364,8 +385,12 @@ final class LagCalculator {
         private long retention(String group, String topic, QueueLag queue, RetentionForecast now) {
             long aside = progress.aside(group, topic, queue.queueId()).first();
             long offset = Math.min(aside, queue.progress().consumerOffset());
-            long shown = store.storeTimestamp(topic, queue.queueId(), offset); // just deleted: -1
-            long at = store.physicalOffset(topic, queue.queueId(), offset);
+            KnownMessages messages = known(group, topic);
+            long shown = messages.storeTimestamp(queue.queueId(), offset); // just deleted: -1
+            long at = messages.physicalOffset(queue.queueId(), offset);
+            if (at == MessageStore.NONE) {
+                at = store.physicalOffset(topic, queue.queueId(), offset);
+            }
             long stored = store.timeline().orderedTime(at, shown);
             boolean isInNewestFile = at / logFileBytes == store.offsets().max() / logFileBytes;
             long ofFile = isInNewestFile ? now.ofNewestFile() : now.ofMessage(stored);
@@ -379,7 +404,7 @@ final class LagCalculator {
         }
     }
 
-    private Optional<RetentionForecast> forecast() {
+    Optional<RetentionForecast> forecast() {
         RetentionTask retention = store.retention();
         try {
             return Optional.of(
@@ -402,8 +427,9 @@ final class LagCalculator {
         int bound = Math.max(topic.writeQueueNums(), offsets.queueIdBound(group, name));
         long messages = 0;
         for (int queueId = topic.readQueueNums(); queueId < bound; queueId++) {
-            var at = progress.of(group, name).standing(queueId);
-            if (at.hasOffset() || queueId < topic.writeQueueNums()) {
+            if (queueId < topic.writeQueueNums()
+                    || offsets.committed(group, name, queueId) != ConsumerOffsets.NO_OFFSET) {
+                var at = progress.of(group, name).standing(queueId);
                 messages += at.end() - at.next();
             }
         }

@@ -85,20 +85,36 @@ public final class LagFeature {
     /**
      * The backlogs of all groups; may wait for the disk.
      *
-     * @param isWanted asked before each queue. Once it says no, which must be for good, the result is empty
+     * @param isWanted asked before each topic. Once it says no, which must be for good, the result is empty
      */
     public List<Backlog> backlogs(boolean byQueue, BooleanSupplier isWanted) {
         return calculator.backlogs(byQueue, isWanted);
     }
 
-    /** Begins a reading of the lag by group and topic, for one thread that may block on the disk. */
+    /** Begins a brief reading of the lag by group and topic, for one thread that may block on the disk. */
     public BiFunction<String, TopicConfig, TopicLag> reading() {
-        return calculator.read()::of;
+        return calculator.read(true)::of;
+    }
+
+    /** The age of the oldest message that a group has not finished, whatever its filter wants. Cheaper than a reading. */
+    public long oldestMillis(String group, TopicConfig topic) {
+        QueueCounts counts = calculator.counts(group, topic, WantedMessages.Counter.ALL);
+        return counts.highestAge(counts.opens(), QueueCounts.Open::oldest);
+    }
+
+    /** Whether the disk is so full that messages of any age may go. */
+    public boolean isDeletionForced() {
+        return calculator.forecast().filter(RetentionForecast::isForced).isPresent();
     }
 
     /** The same for all topics of a group. */
     public Function<String, List<TopicLag>> readingOfGroups() {
-        return calculator.read()::ofGroup;
+        return calculator.read(true)::ofGroup;
+    }
+
+    /** The store time of the first or last message of a queue. It is read only once. */
+    public long timeAtEnd(String topic, int queueId, long queueOffset) {
+        return calculator.timeAtEnd(topic, queueId, queueOffset);
     }
 
     private static Permission lagPermission(OffsetFeature offsets) {

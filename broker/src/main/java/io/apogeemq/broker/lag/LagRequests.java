@@ -71,7 +71,7 @@ final class LagRequests {
 
     private LagReport page(GetLagRequestHeader asked) {
         SortedSet<String> groups = wantedGroups(asked);
-        LagCalculator.Reading reading = calculator.read();
+        LagCalculator.Reading reading = calculator.read(asked.isBrief());
         List<TopicLag> rows = new ArrayList<>();
         double consumeTps = 0;
         int queues = 0;
@@ -83,7 +83,7 @@ final class LagRequests {
                 }
                 TopicLag row = reading.of(group, topic);
                 if (!asked.topic().isEmpty() || isWorthListing(row)) {
-                    rows.add(row);
+                    rows.add(asked.isBrief() && !row.isFiltered() ? row.withoutQueues() : row);
                     consumeTps += stats.consumeRate(group, row.topic());
                 }
             }
@@ -166,7 +166,8 @@ final class LagRequests {
                     double tps = stats.consumeRate(group, topic.topicName());
                     byGroup.computeIfAbsent(group, name -> new ArrayList<>())
                             .add(new ConsumeStats(queues, tps));
-                    sums.add(Lag.sum(countsOf(group, topic).lags().stream().map(QueueLag::lag)));
+                    sums.add(
+                            Lag.sum(countsOf(group, topic).lags(true).stream().map(QueueLag::lag)));
                 }
             }
         }
@@ -208,6 +209,6 @@ final class LagRequests {
 
     /** By the offsets alone, whatever the group's filter wants. */
     private QueueCounts countsOf(String group, TopicConfig topic) {
-        return new QueueCounts(core, group, topic, WantedMessages.Counter.ALL);
+        return calculator.counts(group, topic, WantedMessages.Counter.ALL);
     }
 }

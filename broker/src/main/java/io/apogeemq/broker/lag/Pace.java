@@ -48,6 +48,13 @@ final class Pace {
         }
     }
 
+    /** Whether the offsets of its samples differ. It must have one. */
+    synchronized boolean hasMoved() {
+        Sample then = samples.getFirst();
+        Sample now = samples.getLast();
+        return then.committed != now.committed || then.end != now.end;
+    }
+
     /** Concurrent samples may come in a little out of order; only a clock that was set back is far off. */
     private static boolean continues(Sample last, Sample now) {
         return now.epoch == last.epoch && now.millis > last.millis - COMMIT_MILLIS;

@@ -14,9 +14,11 @@ import io.apogeemq.remoting.protocol.lag.QueueLag;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.TagMatches;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.stream.IntStream;
+import java.util.function.IntPredicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Counts what one group has not finished in the queues of one topic.
@@ -61,12 +63,19 @@ final class QueueCounts {
     private final Progress progress;
     private final Reader reader;
     private final WantedMessages.Counter counter;
+    private final KnownMessages known;
     private final boolean isOnline;
     private final boolean isBroadcasting;
     private final List<Long> mirroredBelow; // earlier messages count at the source of a move
     private final int queues;
 
-    QueueCounts(Core core, String group, TopicConfig config, WantedMessages.Counter counter) {
+    QueueCounts(
+            Core core,
+            String group,
+            TopicConfig config,
+            WantedMessages.Counter counter,
+            KnownMessages known) {
+        this.known = known;
         TopicConfigs topics = core.topics().configs();
         this.store = core.host().store();
         this.offsets = core.offsets().committed();
@@ -94,18 +103,70 @@ final class QueueCounts {
         return isBroadcasting;
     }
 
-    List<QueueLag> lags() {
-        return IntStream.range(0, queues).mapToObj(this::lag).toList();
+    List<Open> opens() {
+        List<Open> all = new ArrayList<>(queues);
+        for (int id = 0; id < queues; id++) {
+            all.add(open(id));
+        }
+        return all;
     }
 
-    private QueueLag lag(int queueId) {
-        Open open = open(queueId);
+    /** @param isBrief whether only the sum counts. Then no queue has a last time, and only the oldest has an age. */
+    List<QueueLag> lags(boolean isBrief) {
+        List<Open> opens = opens();
+        IntPredicate needsAge = isBrief ? mayBeOldest(opens, Open::oldest) : any -> true;
+        List<QueueLag> all = new ArrayList<>(queues);
+        for (int id = 0; id < queues; id++) {
+            all.add(lag(id, opens.get(id), needsAge, isBrief));
+        }
+        return all;
+    }
+
+    /** The age of the oldest among one message of each queue; see {@link #leastAge}. */
+    long highestAge(List<Open> opens, ToLongFunction<Open> offset) {
+        IntPredicate needsAge = mayBeOldest(opens, offset);
+        long highest = 0;
+        for (int id = 0; id < opens.size(); id++) {
+            long at = offset.applyAsLong(opens.get(id));
+            if (at < opens.get(id).at.end() && needsAge.test(id)) {
+                highest = Math.max(highest, leastAge(id, at));
+            }
+        }
+        return highest;
+    }
+
+    /** The oldest message comes first in the log, so one record is enough unless the log lacks some. */
+    private IntPredicate mayBeOldest(List<Open> opens, ToLongFunction<Open> offset) {
+        int first = -1;
+        long least = Long.MAX_VALUE;
+        for (int id = 0; id < opens.size() && !reader.isSummed(); id++) {
+            long at = offset.applyAsLong(opens.get(id));
+            long place =
+                    at < opens.get(id).at.end() ? known.physicalOffset(id, at) : Long.MAX_VALUE;
+            if (place < least) {
+                least = place;
+                first = id;
+            }
+        }
+        int oldest = first;
+        boolean isFound =
+                oldest >= 0
+                        && known.ageMillis(oldest, offset.applyAsLong(opens.get(oldest)))
+                                != MessageStore.NONE;
+        return id -> !isFound || id == oldest;
+    }
+
+    private QueueLag lag(int queueId, Open open, IntPredicate needsAge, boolean isBrief) {
         OptionalLong none = OptionalLong.empty();
         OptionalLong age =
-                open.oldest == open.at.end() ? OptionalLong.of(0) : age(queueId, open.oldest);
+                open.oldest == open.at.end() || !needsAge.test(queueId)
+                        ? OptionalLong.of(0)
+                        : age(queueId, open.oldest);
         return new QueueLag(
                 queueId,
-                progress(open.at, queueId, open.at.next(), open.taken),
+                isBrief
+                        ? new QueueProgress(open.at.end(), open.at.next(), 0, open.taken)
+                        : progress(open.at, queueId, open.at.next(), open.taken),
                 new Lag(
                         open.ready,
                         open.inFlight,
@@ -136,12 +197,14 @@ final class QueueCounts {
     }
 
     long putOff() {
-        return IntStream.range(0, queues)
-                .mapToLong(id -> reader.standing(id).open().map(OpenMessages::putOff).orElse(0))
-                .sum();
+        long sum = 0;
+        for (int id = 0; id < queues; id++) {
+            sum += reader.standing(id).open().map(OpenMessages::putOff).orElse(0);
+        }
+        return sum;
     }
 
-    Open open(int queueId) {
+    private Open open(int queueId) {
         QueueStanding at =
                 queueId < mirroredBelow.size()
                         ? QueueStanding.of(mirroredBelow.get(queueId), store, topic, queueId)
@@ -190,7 +253,10 @@ final class QueueCounts {
     }
 
     private OptionalLong age(int queueId, long queueOffset) {
-        long age = reader.ageMillis(queueId, queueOffset);
+        long age = reader.isSummed() ? MessageStore.NONE : known.ageMillis(queueId, queueOffset);
+        if (age == MessageStore.NONE) {
+            age = reader.ageMillis(queueId, queueOffset);
+        }
         return age == MessageStore.NONE ? OptionalLong.empty() : OptionalLong.of(age);
     }
 

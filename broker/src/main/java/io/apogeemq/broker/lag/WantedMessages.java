@@ -59,8 +59,6 @@ final class WantedMessages {
         }
     }
 
-    private record Row(String group, String topic) {}
-
     /** A filter, and its counts by queue id. */
     private record Known(
             String type,
@@ -108,7 +106,7 @@ final class WantedMessages {
 
     /** Forgets all but these groups and topics. */
     void retain(BiPredicate<String, String> isPresent) {
-        known.keySet().removeIf(row -> !isPresent.test(row.group, row.topic));
+        known.keySet().removeIf(row -> !isPresent.test(row.group(), row.topic()));
     }
 
     Counter counter(String group, String topic, Budget budget) {

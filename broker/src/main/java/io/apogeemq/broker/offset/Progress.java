@@ -39,8 +39,8 @@ public final class Progress {
             return Stream.empty();
         }
 
-        default Stream<Aside> aside(String group, String topic, int queueId) {
-            return Stream.empty();
+        default Aside aside(String group, String topic, int queueId) {
+            return Aside.NONE;
         }
 
         default boolean isAside(String group, String topic, int queueId, long offset) {
@@ -59,10 +59,12 @@ public final class Progress {
     /** Messages of a queue that a group has passed and still has to get, and the offset of the first. */
     public record Aside(long messages, long first) {
 
-        private static final Aside NONE = new Aside(0, Long.MAX_VALUE);
+        public static final Aside NONE = new Aside(0, Long.MAX_VALUE);
 
-        private Aside plus(Aside other) {
-            return new Aside(messages + other.messages, Math.min(first, other.first));
+        public Aside plus(Aside other) {
+            return other.equals(NONE)
+                    ? this
+                    : new Aside(messages + other.messages, Math.min(first, other.first));
         }
     }
 
@@ -84,13 +86,21 @@ public final class Progress {
 
     /** Also for a group that has never read the topic. */
     public Reader of(String group, String topic) {
-        return kept(it -> it.readerOf(group, topic).stream())
-                .findFirst()
-                .orElseGet(() -> new OffsetReader(offsets, store, group, topic));
+        for (Keeper keeper : keepers) {
+            Optional<Reader> kept = keeper.readerOf(group, topic);
+            if (kept.isPresent()) {
+                return kept.get();
+            }
+        }
+        return new OffsetReader(offsets, store, group, topic);
     }
 
     public Aside aside(String group, String topic, int queueId) {
-        return kept(it -> it.aside(group, topic, queueId)).reduce(Aside.NONE, Aside::plus);
+        Aside sum = Aside.NONE;
+        for (Keeper keeper : keepers) {
+            sum = sum.plus(keeper.aside(group, topic, queueId));
+        }
+        return sum;
     }
 
     /** Whether a group has passed a message that is kept for one of its members. */

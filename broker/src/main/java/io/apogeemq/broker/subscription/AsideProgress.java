@@ -29,14 +29,15 @@ record AsideProgress(AsideTable table, MessageStore store, Predicate<Page> isUnw
     }
 
     @Override
-    public Stream<Progress.Aside> aside(String group, String topic, int queueId) {
+    public Progress.Aside aside(String group, String topic, int queueId) {
         if (table.isUnused()) {
-            return Stream.empty();
+            return Progress.Aside.NONE;
         }
         return Stream.of(Pile.Kind.values())
                 .flatMap(kind -> table.pagesOf(new Pile(group, topic, queueId, kind)).stream())
                 .filter(this::isOwed)
-                .map(it -> new Progress.Aside(it.count(), it.first()));
+                .map(it -> new Progress.Aside(it.count(), it.first()))
+                .reduce(Progress.Aside.NONE, Progress.Aside::plus);
     }
 
     @Override

@@ -37,10 +37,10 @@ final class TopicSummaryRequests {
 
     private TopicSummaries page(String afterTopic) {
         List<TopicConfig> remaining =
-                topics.table().topics().entrySet().stream()
-                        .filter(entry -> entry.getKey().compareTo(afterTopic) > 0)
-                        .sorted(Map.Entry.comparingByKey())
-                        .map(Map.Entry::getValue)
+                topics.names()
+                        .filter(name -> name.compareTo(afterTopic) > 0)
+                        .sorted()
+                        .flatMap(name -> topics.find(name).stream())
                         .toList();
         Map<String, Integer> queueCounts = store.queueCounts();
         List<TopicSummary> rows = new ArrayList<>();

@@ -701,6 +701,19 @@ public sealed class ConsumeQueue permits BatchQueue {
         return first.physicalOffset();
     }
 
+    /** Physical offset of the first or the last entry if that is in memory, or else -1. */
+    public long knownPhysicalOffset(long queueOffset) {
+        if (isPacked() || !hasPlace(queueOffset)) {
+            return -1;
+        }
+        First known = first;
+        if (known.queueOffset() == queueOffset && known.physicalOffset() > 0) {
+            return known.physicalOffset();
+        }
+        long last = lastPhysicalOffset(); // before maxOffset, which only grows
+        return queueOffset == maxOffset - 1 && last > 0 ? last : -1;
+    }
+
     /** Physical offset of the last entry. */
     public long lastPhysicalOffset() {
         lock.lock();

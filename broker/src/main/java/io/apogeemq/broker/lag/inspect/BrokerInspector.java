@@ -17,6 +17,7 @@ import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.GroupKind;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.Retention;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.common.topic.TopicType;
@@ -34,14 +35,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
 /**
  * Finds the groups that are about to lose messages, or that give messages up, and the topics
- * that take none. Only their queues are read. Threads: the admin executor.
+ * that take none. It reads only the messages that the lag does not know yet. Threads: the admin executor.
  */
 final class BrokerInspector {
     private static final long HOUR_MILLIS = Duration.ofHours(1).toMillis();
@@ -84,11 +87,17 @@ final class BrokerInspector {
     }
 
     BrokerInspection inspect(BrokerInspection.Query query) {
+        long grown = growth.bytesInHour(store.offsets().max());
+        if (query.isLogOnly()) {
+            return new BrokerInspection(
+                    List.of(), List.of(), grown, List.of(), List.of(), List.of());
+        }
+        Map<String, Integer> queueCounts = store.queueCounts();
         return new BrokerInspection(
                 expiring(),
-                givenUp(),
-                growth.bytesInHour(store.offsets().max()),
-                closed(query.isBrokerClosed()),
+                givenUp(queueCounts),
+                grown,
+                closed(queueCounts, query.isBrokerClosed()),
                 unordered(),
                 SetAside.sum(subscriptions.unwanted()).stream()
                         .limit(BrokerInspection.MAX_ROWS)
@@ -113,40 +122,35 @@ final class BrokerInspector {
     }
 
     /** Clients don't send to these, so their newest message is the only sign that they had producers. */
-    private List<BrokerInspection.Closed> closed(boolean isBrokerClosed) {
+    private List<BrokerInspection.Closed> closed(
+            Map<String, Integer> queueCounts, boolean isBrokerClosed) {
         long now = host.clock().millis();
         List<BrokerInspection.Closed> found = new ArrayList<>();
-        store.queueCounts()
-                .forEach(
-                        (name, queues) ->
-                                topics.find(name)
-                                        .filter(
-                                                it ->
-                                                        isBrokerClosed
-                                                                || !it.isWritable()
-                                                                || it.writeQueueNums() == 0)
-                                        .filter(
-                                                it ->
-                                                        !TopicName.isSystem(name)
-                                                                && GroupName
-                                                                        .ofRetryOrDeadLetterTopic(
-                                                                                name)
-                                                                        .isEmpty())
-                                        .map(
-                                                it ->
-                                                        new BrokerInspection.Closed(
-                                                                name,
-                                                                it.perm(),
-                                                                it.readQueueNums(),
-                                                                it.writeQueueNums(),
-                                                                Math.max(
-                                                                        0,
-                                                                        now
-                                                                                - newestMillis(
-                                                                                        name,
-                                                                                        queues))))
-                                        .filter(it -> it.quietMillis() < DAY_MILLIS)
-                                        .ifPresent(found::add));
+        queueCounts.forEach(
+                (name, queues) ->
+                        topics.find(name)
+                                .filter(
+                                        it ->
+                                                isBrokerClosed
+                                                        || !it.isWritable()
+                                                        || it.writeQueueNums() == 0)
+                                .filter(
+                                        it ->
+                                                !TopicName.isSystem(name)
+                                                        && GroupName.ofRetryOrDeadLetterTopic(name)
+                                                                .isEmpty())
+                                .map(
+                                        it ->
+                                                new BrokerInspection.Closed(
+                                                        name,
+                                                        it.perm(),
+                                                        it.readQueueNums(),
+                                                        it.writeQueueNums(),
+                                                        Math.max(
+                                                                0,
+                                                                now - newestMillis(name, queues))))
+                                .filter(it -> it.quietMillis() < DAY_MILLIS)
+                                .ifPresent(found::add));
         found.sort(Comparator.comparingLong(BrokerInspection.Closed::quietMillis));
         return found.stream().limit(BrokerInspection.MAX_ROWS).toList();
     }
@@ -156,7 +160,7 @@ final class BrokerInspector {
         for (int id = 0; id < queues; id++) {
             long end = store.maxOffset(topic, id);
             if (end > store.logMinOffset(topic, id)) {
-                newest = Math.max(newest, store.storeTimestamp(topic, id, end - 1));
+                newest = Math.max(newest, lag.timeAtEnd(topic, id, end - 1));
             }
         }
         return newest;
@@ -166,6 +170,7 @@ final class BrokerInspector {
         BiFunction<String, TopicConfig, TopicLag> reading = lag.reading();
         long reservedMillis =
                 RetentionKeys.read(host.live().values()).fileReservedTime().toMillis();
+        BiPredicate<String, TopicConfig> mayExpire = mayExpire(reservedMillis);
         List<TopicLag> found = new ArrayList<>();
         for (String group : progress.groups()) {
             if (GroupName.isSystem(group) || groups.configs().findOrNull(group) == null) {
@@ -177,14 +182,28 @@ final class BrokerInspector {
                                 topic ->
                                         topic.isReadable()
                                                 || topic.isWritable()) // else it has moved
+                        .filter(topic -> mayExpire.test(group, topic))
                         .filter(topic -> isWanted(group, name) && hasBacklog(group, topic))
                         .map(topic -> reading.apply(group, topic))
                         .filter(row -> isExpiring(row.lag(), reservedMillis))
-                        .ifPresent(row -> found.add(withoutQueues(row)));
+                        .ifPresent(row -> found.add(row.withoutQueues()));
             }
         }
         found.sort(Comparator.comparingLong(row -> row.lag().retentionMillis().orElseThrow()));
         return found.stream().limit(BrokerInspection.MAX_ROWS).toList();
+    }
+
+    /** Rules out the backlogs that have more than half of their time left, which are nearly all. */
+    private BiPredicate<String, TopicConfig> mayExpire(long reservedMillis) {
+        if (lag.isDeletionForced() || store.hasClockSteppedSince(store.offsets().min())) {
+            return (group, topic) -> true;
+        }
+        long logAge = store.queues().canOutliveLog() ? 0 : store.logAgeMillis(); // 0: no limit
+        return (group, topic) -> {
+            long kept = Retention.of(topic).map(Duration::toMillis).orElse(reservedMillis);
+            long half = Math.min(kept, reservedMillis) / 2;
+            return (logAge == 0 || logAge >= half) && lag.oldestMillis(group, topic) >= half;
+        };
     }
 
     /** Offsets outlast a subscription. Only members can tell that it has ended. */
@@ -211,31 +230,16 @@ final class BrokerInspector {
                 && lag.catchUpMillis().orElse(Lag.NEVER) > left;
     }
 
-    private static TopicLag withoutQueues(TopicLag row) {
-        return new TopicLag(
-                row.group(),
-                row.topic(),
-                row.brokerName(),
-                row.lag(),
-                List.of(),
-                row.isPaused(),
-                row.isBroadcasting(),
-                row.isFiltered(),
-                row.isPopping());
-    }
-
-    private List<Arrivals> givenUp() {
+    private List<Arrivals> givenUp(Map<String, Integer> queueCounts) {
         long now = host.clock().millis();
         List<Arrivals> found = new ArrayList<>();
-        store.queueCounts()
-                .forEach(
-                        (topic, queues) -> {
-                            if (topic.equals(TopicName.TRANSACTION_CHECK_EXHAUSTED)
-                                    || (TopicName.isDeadLetter(topic)
-                                            && topics.find(topic).isPresent())) {
-                                arrivals(topic, queues, now).ifPresent(found::add);
-                            }
-                        });
+        queueCounts.forEach(
+                (topic, queues) -> {
+                    if (topic.equals(TopicName.TRANSACTION_CHECK_EXHAUSTED)
+                            || (TopicName.isDeadLetter(topic) && topics.find(topic).isPresent())) {
+                        arrivals(topic, queues, now).ifPresent(found::add);
+                    }
+                });
         found.sort(Comparator.comparingLong(Arrivals::quietMillis));
         return found.stream().limit(BrokerInspection.MAX_ROWS).toList();
     }
@@ -255,13 +259,12 @@ final class BrokerInspector {
             long last =
                     open.isEmpty()
                             ? 0
-                            : store.storeTimestamp(
-                                    topic, queueId, open.get(open.size() - 1).end() - 1);
+                            : lag.timeAtEnd(topic, queueId, open.get(open.size() - 1).end() - 1);
             stored += Math.max(0, end - begin);
             newest = Math.max(newest, last);
             if (last >= now - HOUR_MILLIS) {
                 long first =
-                        store.storeTimestamp(topic, queueId, logBegins) >= now - HOUR_MILLIS
+                        lag.timeAtEnd(topic, queueId, logBegins) >= now - HOUR_MILLIS
                                 ? logBegins
                                 : store.offsetByTime(
                                         topic, queueId, now - HOUR_MILLIS, TimeBoundary.LOWER);

@@ -53,7 +53,15 @@ final class GroupSymptoms {
     List<Symptom> of(String name, List<TopicLag> lags) {
         ConsumerGroup group = groups.consumers().find(name);
         if (!group.hasMembers()) {
-            return isDeserted(name, lags) ? List.of(Symptom.NO_MEMBER) : List.of();
+            boolean waits =
+                    lags.stream()
+                            .anyMatch(
+                                    it ->
+                                            waits(
+                                                    it.isPaused(),
+                                                    it.lag().behind(),
+                                                    it.lag().oldestAgeMillis().orElse(0)));
+            return waits && isDeserted(name) ? List.of(Symptom.NO_MEMBER) : List.of();
         }
         long now = clock.nanoTime();
         List<ConsumerMember> members =
@@ -90,20 +98,30 @@ final class GroupSymptoms {
         return found;
     }
 
-    /** A group that is paused or disabled is stopped on purpose. Some consumers pull without being members. */
-    private boolean isDeserted(String name, List<TopicLag> lags) {
+    boolean hasMembers(String group) {
+        return groups.consumers().find(group).hasMembers();
+    }
+
+    /** For a group without members, which needs no reading. */
+    boolean isDeserted(Backlog it) {
+        return waits(
+                        groups.configs().isReadForbidden(it.group(), it.topic()),
+                        it.ready() + it.inFlight(),
+                        it.oldestMillis())
+                && isDeserted(it.group());
+    }
+
+    /** A group that is disabled is stopped on purpose. Some consumers pull without being members. */
+    private boolean isDeserted(String name) {
         var config = groups.configs().findOrNull(name);
         return isMaster
                 && config != null
                 && config.consumeEnable()
-                && lags.stream()
-                        .anyMatch(
-                                it ->
-                                        !it.isPaused()
-                                                && it.lag().behind() > 0
-                                                && it.lag().oldestAgeMillis().orElse(0)
-                                                        >= PATIENCE.toMillis())
                 && !stats.hasDeliveredLately(name);
+    }
+
+    private static boolean waits(boolean isPaused, long behind, long ageMillis) {
+        return !isPaused && behind > 0 && ageMillis >= PATIENCE.toMillis();
     }
 
     /** Whether a backlog is worth a reading of its lag, because a symptom may have stopped its messages. */

@@ -26,8 +26,10 @@ import io.apogeemq.remoting.protocol.lag.Symptom;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import io.apogeemq.remoting.server.RecentLog;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -96,16 +98,22 @@ public final class InspectFeature {
     public Map<String, Symptom> troubledGroups(List<Backlog> backlogs, BooleanSupplier isWanted) {
         Function<String, List<TopicLag>> reading = lag.readingOfGroups();
         Map<String, Symptom> worst = new TreeMap<>();
-        List<String> suspects =
-                backlogs.stream()
-                        .filter(symptoms::isSuspect)
-                        .map(Backlog::group)
-                        .distinct()
-                        .toList();
+        Set<String> suspects = new HashSet<>();
+        boolean haveJoined = clock.millis() >= joinedByMillis;
+        for (Backlog it : backlogs) {
+            if (GroupName.isSystem(it.group()) || !symptoms.isSuspect(it)) {
+                continue;
+            }
+            if (symptoms.hasMembers(it.group())) {
+                suspects.add(it.group());
+            } else if (haveJoined && symptoms.isDeserted(it)) {
+                worst.put(it.group(), Symptom.NO_MEMBER);
+            }
+        }
         for (String group : suspects) {
-            if (isWanted.getAsBoolean() && !GroupName.isSystem(group)) {
+            if (isWanted.getAsBoolean()) {
                 symptoms.of(group, reading.apply(group)).stream()
-                        .filter(it -> it != Symptom.NO_MEMBER || clock.millis() >= joinedByMillis)
+                        .filter(it -> it != Symptom.NO_MEMBER || haveJoined)
                         .sorted()
                         .findFirst()
                         .ifPresent(it -> worst.put(group, it));

@@ -40,9 +40,19 @@ public record BrokerInspection(
         }
     }
 
-    /** @param isBrokerClosed the routes have no writable queue on this broker, so all its topics count as closed */
-    public record Query(@Wire.Name("brokerClosed") @Wire.Sparse boolean isBrokerClosed)
-            implements BoundHeader {}
+    /**
+     * @param isBrokerClosed the routes have no writable queue on this broker, so all its topics count as closed
+     * @param isLogOnly the lists may be empty, because another member of the replica set tells them
+     */
+    public record Query(
+            @Wire.Name("brokerClosed") @Wire.Sparse boolean isBrokerClosed,
+            @Wire.Name("logOnly") @Wire.Sparse boolean isLogOnly)
+            implements BoundHeader {
+        /** With the lists. */
+        public Query(boolean isBrokerClosed) {
+            this(isBrokerClosed, false);
+        }
+    }
 
     /** @param quietMillis since the newest message was stored */
     public record Closed(

@@ -107,6 +107,22 @@ public record TopicLag(
         return isFiltered ? Lag.of(queue.progress()) : queue.lag();
     }
 
+    /** The same sums. */
+    public TopicLag withoutQueues() {
+        return new TopicLag(
+                group,
+                topic,
+                brokerName,
+                lag,
+                List.of(),
+                isPaused,
+                isBroadcasting,
+                isFiltered,
+                isPopping,
+                throughput,
+                hasPriorities);
+    }
+
     /** Whether messages wait for their first attempt, or for another. */
     public boolean hasUnfinished() {
         return lag.behind() + lag.waitingRetries().orElse(0) > 0;
