@@ -39,8 +39,8 @@
               @for(DeadLetterGroupsPage.Group row : page.items())
                 <tr>
                   <th scope="row"><a href="${Link.to("dlq", row.group()).url()}">${row.group()}</a></th>
-                  <td class="num">@template.ui.badge(tone = row.openDeadLetters() > 0 ? "bad" : "plain", text = ui.number(row.openDeadLetters()))</td>
-                  <td class="num">${ui.number(row.deadLetters())}</td>
+                  <td class="num">@template.ui.badge(tone = row.openDeadLetters() > 0 ? "bad" : "plain", text = ui.number(row.openDeadLetters()) + ui.orMore(view.problems()))</td>
+                  <td class="num">${ui.number(row.deadLetters()) + ui.orMore(view.problems())}</td>
                   <td class="num">@template.ui.time(ui = ui, millis = row.oldestMillis(), relative = true)</td>
                   <td class="num">@template.ui.time(ui = ui, millis = row.newestMillis(), relative = true)</td>
                   <td class="wrap">@template.group.topics(topics = row.topics())</td>

@@ -20,15 +20,15 @@
   <div id="figures" data-live="3">
     @template.ui.problems(ui = ui, problems = view.problems())
     <div class="stats">
-      @template.ui.stat(label = ui.t("group.lag"), value = ui.number(row.lag()), note = row.lag() == 0 ? "" : view.fallingBehind() ? ui.t("group.notCatchingUp") : view.catchUpMillis().orElse(-1) == 0 ? ui.t("group.keepingUp") : view.catchUpMillis().isPresent() ? ui.t("group.catchUp", ui.duration(view.catchUpMillis())) : "", tone = view.fallingBehind() ? "warn" : "")
+      @template.ui.stat(label = ui.t("group.lag"), value = ui.number(row.lag()) + ui.orMore(view.problems()), note = row.lag() == 0 ? "" : view.fallingBehind() ? ui.t("group.notCatchingUp") : view.catchUpMillis().orElse(-1) == 0 ? ui.t("group.keepingUp") : view.catchUpMillis().isPresent() ? ui.t("group.catchUp", ui.duration(view.catchUpMillis())) : "", tone = view.fallingBehind() ? "warn" : "")
       @template.ui.stat(label = ui.t("group.age"), value = row.lag() > 0 ? ui.duration(row.oldestAgeMillis()) : Ui.UNKNOWN)
       @template.ui.stat(label = ui.t("group.rate"), value = ui.rate(row.consumedTps()), note = ui.t("group.rate.window"), href = home.slash("charts").url())
       @template.ui.stat(label = ui.t("group.members"), value = ui.number(row.members()), href = home.slash("members").url())
       @if(view.leases().isPresent())
-        @template.ui.stat(label = ui.t("group.leases"), value = ui.number(view.leases()), note = ui.t("group.leases.note"))
+        @template.ui.stat(label = ui.t("group.leases"), value = ui.number(view.leases()) + ui.orMore(view.problems()), note = ui.t("group.leases.note"))
       @endif
       @template.ui.stat(label = ui.t("group.retries"), value = ui.number(row.waitingRetries()))
-      @template.ui.stat(label = ui.t("dlq.open"), value = ui.number(row.openDeadLetters()), href = Link.to("dlq", row.group()).url(), tone = row.openDeadLetters() > 0 ? "bad" : "")
+      @template.ui.stat(label = ui.t("dlq.open"), value = ui.number(row.openDeadLetters()) + ui.orMore(view.problems()), href = Link.to("dlq", row.group()).url(), tone = row.openDeadLetters() > 0 ? "bad" : "")
     </div>
   </div>
   <section class="card">

@@ -45,13 +45,13 @@
               <tr>
                 <th scope="row"><a href="${Link.group(row.group()).url()}">${row.group()}</a><span class="below">@template.group.topics(topics = row.topics())</span></th>
                 <td class="state">@template.group.state(ui = ui, row = row)</td>
-                <td class="num ${row.lag() > 0 ? "heavy" : "muted"}">${ui.number(row.lag())}</td>
+                <td class="num ${row.lag() > 0 ? "heavy" : "muted"}">${ui.number(row.lag()) + ui.orMore(view.problems())}</td>
                 <td class="num">${row.lag() > 0 ? ui.duration(row.oldestAgeMillis()) : ""}</td>
                 <td class="num">${ui.rate(row.consumedTps())}</td>
                 <td class="num ${row.waitingRetries().orElse(0) > 0 ? "" : "muted"}">${ui.number(row.waitingRetries())}</td>
                 <td class="num">
                   @if(row.openDeadLetters() > 0)
-                    <a class="badge bad" href="${Link.to("dlq", row.group()).url()}">${ui.number(row.openDeadLetters())}</a>
+                    <a class="badge bad" href="${Link.to("dlq", row.group()).url()}">${ui.number(row.openDeadLetters()) + ui.orMore(view.problems())}</a>
                   @else
                     <span class="muted">0</span>
                   @endif

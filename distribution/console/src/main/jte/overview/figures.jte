@@ -14,8 +14,8 @@
     <div class="stats">
       @template.ui.stat(label = ui.t("frame.in"), value = ui.rate(view.inTps()), href = "/topics?sort=-in", note = ui.t("group.rate.window") + " · " + ui.t("overview.topics", view.topics()))
       @template.ui.stat(label = ui.t(view.consumedTps().isPresent() ? "group.rate" : "frame.out"), value = ui.rate(view.consumedTps().orElse(view.outTps())), href = "/groups", note = ui.t("group.rate.window") + " · " + ui.t("overview.groups", view.groups()))
-      @template.ui.stat(label = ui.t("overview.lag"), value = ui.number(view.lag()), href = "/groups", note = ui.t("overview.lag.note"))
-      @template.ui.stat(label = ui.t("dlq.open"), value = ui.number(view.openDeadLetters()), href = "/dlq", note = ui.t("overview.deadLetters.note"), tone = view.openDeadLetters() > 0 ? "warn" : "")
+      @template.ui.stat(label = ui.t("overview.lag"), value = ui.number(view.lag()) + ui.orMore(view.problems()), href = "/groups", note = ui.t("overview.lag.note"))
+      @template.ui.stat(label = ui.t("dlq.open"), value = ui.number(view.openDeadLetters()) + ui.orMore(view.problems()), href = "/dlq", note = ui.t("overview.deadLetters.note"), tone = view.openDeadLetters() > 0 ? "warn" : "")
       @template.ui.stat(label = ui.t("overview.brokers"), value = (view.brokers() - view.brokersDown().size()) + " / " + view.brokers(), href = "/brokers", tone = view.brokersDown().isEmpty() ? "" : "bad", note = view.diskRatio().isPresent() ? ui.t("overview.disk", ui.percent(view.diskRatio().getAsDouble())) : "")
     </div>
     @if(!view.nodes().isEmpty())
@@ -40,7 +40,7 @@
         @for(var topic : view.busiestTopics())
           <tr>
             <th scope="row"><a href="${Link.topic(topic.name()).url()}">${topic.name()}</a></th>
-            <td class="num">${ui.number(topic.messages())}</td>
+            <td class="num">${ui.number(topic.messages()) + ui.orMore(view.problems())}</td>
             <td class="num">${topic.inTps().isPresent() ? ui.rate(topic.inTps().getAsDouble()) : Ui.UNKNOWN}</td>
           </tr>
         @else
@@ -62,7 +62,7 @@
         @for(var group : view.groupsBehind())
           <tr>
             <th scope="row"><a href="${Link.group(group.group()).url()}">${group.group()}</a></th>
-            <td class="num">${ui.number(group.lag())}</td>
+            <td class="num">${ui.number(group.lag()) + ui.orMore(view.problems())}</td>
             <td class="num">${ui.duration(group.oldestAgeMillis())}</td>
           </tr>
         @else

@@ -37,7 +37,7 @@
                     @template.ui.badge(tone = "info", text = ui.t("topic.broadcasting"))
                   @endif
                 </th>
-                <td class="num">${consumer.broadcasting() ? Ui.UNKNOWN : ui.number(consumer.lag())}</td>
+                <td class="num">${consumer.broadcasting() ? Ui.UNKNOWN : ui.number(consumer.lag()) + ui.orMore(view.problems())}</td>
                 <td class="num">${consumer.lag() > 0 ? ui.duration(consumer.oldestAgeMillis()) : Ui.UNKNOWN}</td>
                 <td class="num">${ui.number(consumer.members())}</td>
               </tr>

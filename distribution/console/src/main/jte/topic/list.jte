@@ -57,7 +57,7 @@
                     @template.ui.badge(tone = "warn", text = ui.t("topic.notReadable"))
                   @endif
                 </th>
-                <td class="num">${ui.number(topic.messages())}</td>
+                <td class="num">${ui.number(topic.messages()) + ui.orMore(view.problems())}</td>
                 <td class="num ${topic.inTps().orElse(0) > 0 ? "" : "muted"}">${topic.inTps().isPresent() ? ui.rate(topic.inTps().getAsDouble()) : Ui.UNKNOWN}</td>
                 <td class="num">${topic.readQueues() == topic.writeQueues() ? ui.number(topic.writeQueues()) : ui.t("topic.readWrite", topic.readQueues(), topic.writeQueues())}</td>
                 <td class="num">${topic.brokers()}</td>

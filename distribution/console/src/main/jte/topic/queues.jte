@@ -8,7 +8,7 @@
   <div id="queues" data-live="5">
     @template.ui.problems(ui = ui, problems = view.problems())
     <div class="stats">
-      @template.ui.stat(label = ui.t("topic.messages"), value = ui.number(view.messages()), href = Link.topic(input.topic()).slash("messages").url())
+      @template.ui.stat(label = ui.t("topic.messages"), value = ui.number(view.messages()) + ui.orMore(view.problems()), href = Link.topic(input.topic()).slash("messages").url())
       @template.ui.stat(label = ui.t("topic.inLastMinute"), value = ui.rate(view.inTps()), href = Link.topic(input.topic()).slash("charts").url())
       @template.ui.stat(label = ui.t("topic.lastWrite"), value = view.lastWriteMillis() > 0 ? ui.fromNow(view.lastWriteMillis()) : Ui.UNKNOWN)
       @template.ui.stat(label = ui.t("topic.tab.queues"), value = ui.number(view.queues().total()))

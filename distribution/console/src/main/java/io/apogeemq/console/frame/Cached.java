@@ -17,7 +17,8 @@ import java.util.function.UnaryOperator;
  *
  * <p>When it is too old, a visitor waits a moment for the next one, and otherwise gets the last. So
  * pages are current in a small cluster, and still quick in a large or ailing one. Nobody waits for a
- * large value that took longer than that moment last time. A failure is kept like a value.
+ * large value that took longer than that moment last time. Such a value is also kept longer, and its
+ * readings never overlap. A failure is kept like a value.
  *
  * <p>Threads: safe for any thread.
  */
@@ -25,6 +26,11 @@ public final class Cached<T> {
     private static final Duration MOMENT = Duration.ofMillis(60);
     private static final Duration MAX_STALENESS = Duration.ofSeconds(60);
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
+    /** A slow value is kept for so many times as long as its reading took, up to a limit. */
+    private static final int REST_FACTOR = 20;
+
+    private static final Duration MAX_REST = Duration.ofSeconds(60);
 
     private final Duration maxAge;
     private final Supplier<T> read;
@@ -36,6 +42,9 @@ public final class Cached<T> {
     private CompletableFuture<T> next; // guarded by this; being read, or null
     private long nextNanos; // guarded by this; when that began
     private boolean isSlow; // guarded by this
+    private Duration rest = Duration.ZERO; // guarded by this; adds to maxAge
+    private int running; // guarded by this
+    private boolean isNextWaiting; // guarded by this; for a reading that is outdated
 
     Cached(Duration maxAge, Supplier<T> read, Predicate<T> isLarge, Workers workers) {
         this.isLarge = isLarge;
@@ -66,7 +75,7 @@ public final class Cached<T> {
         long restOfMomentNanos;
         synchronized (this) {
             coming = reading();
-            usable = isYoungerThan(maxAge.plus(MAX_STALENESS)) ? last : coming;
+            usable = isYoungerThan(maxAge.plus(rest).plus(MAX_STALENESS)) ? last : coming;
             restOfMomentNanos = isSlow ? 0 : nextNanos + MOMENT.toNanos() - System.nanoTime();
         }
         return await(coming, restOfMomentNanos).or(() -> await(usable, 0));
@@ -74,6 +83,14 @@ public final class Cached<T> {
 
     /** The value, however long it takes to read one that is not too old. */
     public T current() {
+        synchronized (this) {
+            rest = Duration.ZERO;
+        }
+        return recent();
+    }
+
+    /** The same for those who keep asking: a slow value may be older. */
+    public T recent() {
         return await(reading(), MAX_WAIT.toNanos())
                 .orElseThrow(
                         () -> new HttpError(504, "the cluster takes long to answer; try again"));
@@ -82,7 +99,7 @@ public final class Cached<T> {
     /** Starts reading if the value is too old, so that several can be read at once. */
     public void prepare() {
         synchronized (this) {
-            if (!isYoungerThan(maxAge)) {
+            if (!isYoungerThan(maxAge.plus(rest))) {
                 startReading();
             }
         }
@@ -96,7 +113,7 @@ public final class Cached<T> {
                             ? null
                             : CompletableFuture.completedFuture(change.apply(last.join()));
             lastNanos = Math.min(lastNanos, System.nanoTime() - maxAge.toNanos());
-            next = null;
+            outdate();
         }
     }
 
@@ -104,6 +121,13 @@ public final class Cached<T> {
     public void forget() {
         synchronized (this) {
             last = null;
+            outdate();
+        }
+    }
+
+    private void outdate() {
+        rest = Duration.ZERO;
+        if (!isNextWaiting) {
             next = null;
         }
     }
@@ -138,11 +162,31 @@ public final class Cached<T> {
     private void startReading() {
         if (next == null) {
             var reading = new CompletableFuture<T>();
-            if (!workers.tryExecute(() -> readInto(reading))) {
-                throw stopping();
+            isNextWaiting = isSlow && running > 0;
+            if (!isNextWaiting) {
+                if (!workers.tryExecute(() -> readFrom(reading))) {
+                    throw stopping();
+                }
+                running++;
             }
             next = reading;
             nextNanos = System.nanoTime();
+        }
+    }
+
+    private void readFrom(CompletableFuture<T> first) {
+        CompletableFuture<T> reading = first;
+        while (true) {
+            readInto(reading);
+            synchronized (this) {
+                if (!isNextWaiting) {
+                    running--;
+                    return;
+                }
+                isNextWaiting = false;
+                nextNanos = System.nanoTime();
+                reading = next;
+            }
         }
     }
 
@@ -160,6 +204,8 @@ public final class Cached<T> {
                         lastNanos - nextNanos > MOMENT.toNanos()
                                 && !reading.isCompletedExceptionally()
                                 && isLarge.test(reading.join());
+                long restNanos = isSlow ? REST_FACTOR * (lastNanos - nextNanos) : 0;
+                rest = Duration.ofNanos(Math.min(restNanos, MAX_REST.toNanos()));
                 next = null;
             }
         }

@@ -186,7 +186,8 @@ public final class Site implements Handler, AutoCloseable {
         return cached(maxAge, read, any -> false);
     }
 
-    private <T> Cached<T> cached(Duration maxAge, Supplier<T> read, Predicate<T> isLarge) {
+    /** The same for a value that may be expensive to read. */
+    public <T> Cached<T> cached(Duration maxAge, Supplier<T> read, Predicate<T> isLarge) {
         var cached = new Cached<>(maxAge, read, isLarge, refreshes);
         caches.add(cached);
         return cached;

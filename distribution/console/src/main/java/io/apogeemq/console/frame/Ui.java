@@ -60,6 +60,11 @@ public final class Ui {
         return decimal(number, 0);
     }
 
+    /** What follows a sum over brokers: a plus if some are missing from it. */
+    public String orMore(List<String> problems) {
+        return problems.isEmpty() ? "" : "+";
+    }
+
     /** With thousands separated, or {@link #UNKNOWN}. */
     public String number(OptionalLong number) {
         return number.isPresent() ? number(number.getAsLong()) : UNKNOWN;

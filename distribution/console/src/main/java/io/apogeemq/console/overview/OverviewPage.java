@@ -86,7 +86,7 @@ public final class OverviewPage {
         this.brokers = brokers;
         this.topics = topics;
         this.groups = groups;
-        this.diagnosis = site.cached(DIAGNOSIS_AGE, doctor::examine);
+        this.diagnosis = site.cached(DIAGNOSIS_AGE, doctor::examine, any -> isLarge());
         this.sampler = new Sampler(history, brokers, groups, topics, trends, diagnosis::forget);
         site.onClose(sampler::close);
         site.texts("overview");
@@ -101,6 +101,10 @@ public final class OverviewPage {
                         JsonBody.class,
                         (call, none) -> diagnosis.get().json(call.ui().locale()))
                 .api("Check the cluster, with the answer of 'mqadmin doctor --output json'");
+    }
+
+    private boolean isLarge() {
+        return sampler.isLarge();
     }
 
     private Overview overview(Query query) {

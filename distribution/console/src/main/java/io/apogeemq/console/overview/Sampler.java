@@ -11,6 +11,7 @@ import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -21,13 +22,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Fills the history and the trends, once for all visitors. The lag of all groups costs brokers more than their
- * status, so with many groups it is read less often while nobody looks at the charts.
+ * status, so with many groups it is read less often while nobody looks at the charts. After a while
+ * without a visitor, long lists are not read at all.
  *
  * <p>Threads: its own; {@link #watched} from any.
  */
 final class Sampler {
     private static final Logger log = LoggerFactory.getLogger(Sampler.class);
     private static final Duration UNWATCHED_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(15);
     private static final int MANY = 500;
 
     private final History history;
@@ -45,6 +48,8 @@ final class Sampler {
                     });
 
     private volatile boolean isWatched;
+    private volatile long watchedNanos = System.nanoTime();
+    private volatile boolean isLarge;
     private Optional<GroupDirectory> lastGroups = Optional.empty();
     private long lastGroupsNanos;
     private boolean wasDenied;
@@ -90,7 +95,13 @@ final class Sampler {
 
     /** Somebody has looked at the charts. */
     void watched() {
+        watchedNanos = System.nanoTime();
         isWatched = true;
+    }
+
+    /** Whether the cluster had many groups or topics when they were last read. */
+    boolean isLarge() {
+        return isLarge;
     }
 
     void close() {
@@ -109,6 +120,10 @@ final class Sampler {
 
     private void sample() {
         if (wasDenied && !isWatched) { // each try would be a refusal in the audit log
+            return;
+        }
+        if (isLarge && System.nanoTime() - watchedNanos > FORGOTTEN_AFTER.toNanos()) {
+            sampleRates();
             return;
         }
         boolean readsTopics =
@@ -136,10 +151,14 @@ final class Sampler {
         if (!up.equals(lastUp)) {
             lastUp = up;
             onChange.run();
+            if (isLarge) { // or they would lack a broker long after its return
+                groups.amend(same -> same);
+                topics.amend(same -> same);
+            }
         }
         if (readsGroups) {
             isWatched = false;
-            lastGroups = Optional.of(groups.current());
+            lastGroups = Optional.of(groups.recent());
             lastGroupsNanos = System.nanoTime();
         }
         wasDenied = isDenied(all, lastGroups.orElseThrow());
@@ -147,8 +166,11 @@ final class Sampler {
             return;
         }
         if (readsTopics) {
-            lastTopics = Optional.of(topics.current());
+            lastTopics = Optional.of(topics.recent());
         }
+        isLarge =
+                lastGroups.orElseThrow().groups().size() > MANY
+                        || lastTopics.orElseThrow().topics().size() > MANY;
         history.add(
                 new Sample(
                         System.currentTimeMillis(),
@@ -161,6 +183,21 @@ final class Sampler {
 
         trends.sample(
                 lastTopics.orElseThrow(), lastGroups.orElseThrow(), System.currentTimeMillis());
+    }
+
+    /** These cost the same at any size. */
+    private void sampleRates() {
+        BrokerDirectory all = brokers.current();
+        OptionalLong none = OptionalLong.empty();
+        history.add(
+                new Sample(
+                        System.currentTimeMillis(),
+                        all.inTps(),
+                        all.outTps(),
+                        OptionalDouble.empty(),
+                        none,
+                        none,
+                        none));
     }
 
     private OptionalLong sum(ToLongFunction<GroupSummary> figure) {

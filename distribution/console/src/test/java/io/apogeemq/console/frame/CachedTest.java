@@ -47,6 +47,7 @@ class CachedTest {
         var cached = new Cached<>(Duration.ZERO, reads::incrementAndGet, any -> true, byHand);
         assertEquals(Optional.empty(), cached.soon(), "the moment has passed");
         readings.remove().run();
+        cached.amend(same -> same);
 
         Thread.currentThread().interrupt(); // a wait would throw
         try {
@@ -54,6 +55,36 @@ class CachedTest {
         } finally {
             Thread.interrupted();
         }
+    }
+
+    @Test
+    void aLargeValueThatWasSlowIsKeptLonger() {
+        var cached = slowlyRead();
+
+        cached.prepare();
+
+        assertEquals(0, readings.size());
+    }
+
+    @Test
+    void changesStartNoReadingsOfASlowValueSideBySide() {
+        var cached = slowlyRead();
+
+        for (int i = 0; i < 5; i++) {
+            cached.forget();
+            cached.prepare();
+        }
+
+        assertEquals(1, readings.size());
+        readings.remove().run();
+        assertEquals(3, cached.get(), "the first one, an outdated one, and one for all changes");
+    }
+
+    private Cached<Integer> slowlyRead() {
+        var cached = new Cached<>(Duration.ZERO, reads::incrementAndGet, any -> true, byHand);
+        assertEquals(Optional.empty(), cached.soon(), "the moment has passed");
+        readings.remove().run();
+        return cached;
     }
 
     @Test
