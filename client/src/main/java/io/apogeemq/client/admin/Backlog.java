@@ -84,6 +84,16 @@ public final class Backlog {
     }
 
     /**
+     * The lag of all groups on one broker, which may leave out the single queues. That costs it much less.
+     * RocketMQ's brokers refuse this.
+     */
+    public List<TopicLag> sumsOnBroker(String brokerAddress) {
+        return pages(brokerAddress, new GetLagRequestHeader("", "", "", "", true)).stream()
+                .flatMap(it -> it.topics().stream())
+                .toList();
+    }
+
+    /**
      * All groups of applications on one broker, by name.
      *
      * @return empty if the broker has no such list, like RocketMQ's

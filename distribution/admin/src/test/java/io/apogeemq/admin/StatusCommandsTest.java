@@ -3,9 +3,16 @@ package io.apogeemq.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.admin.census.BrokerBacklog;
+import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.Live;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Dispatch;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,7 +29,7 @@ class StatusCommandsTest {
             cluster.done("resetOffsetByTime -g billing -t orders -s 0");
             cluster.done("sendMessage -t orders -p x -b broker-a -i 0");
             cluster.done("sendMessage -t orders -p x -b broker-b -i 0");
-            cluster.done("sendMessage -t %DLQ%idle -p x");
+            cluster.done("sendMessage -t %DLQ%idle -p x -b broker-a -i 0");
             Dispatch.await(cluster.nameServer());
 
             assertLines(
@@ -45,8 +52,41 @@ class StatusCommandsTest {
                     cluster.done("status"),
                     ".* down .*broker-b.*",
                     "No master: broker-b",
+                    "billing offline 0 1\\+ .*",
+                    "Groups: 2; total lag: 1\\+; .*",
                     "Incomplete: .*");
+            assertLines(
+                    CommandLineRun.in(Map.of("NAMESRV_ADDR", cluster.nameServer()), "doctor")
+                            .out()
+                            .replaceAll("\\s+", " "),
+                    ".* has at least 1 open dead letter .* The figures of broker-b are missing.*");
             cluster.assertFails(1, "incomplete: replica set 'broker-b'", "groupList");
+        }
+    }
+
+    @Test
+    void longTablesComeFromListsAndHaveTheSameFigures(@TempDir Path home) {
+        try (var cluster = new TwoBrokers(home);
+                var admin = AdminClient.connect(cluster.nameServer())) {
+            cluster.done("updateTopic -c DefaultCluster --topic orders");
+            cluster.done("updateSubGroup -c DefaultCluster --group g0");
+            cluster.done("resetOffsetByTime -g g0 -t orders -s 0");
+            cluster.done("sendMessage -t orders -p x -b broker-a -i 0");
+            cluster.done("sendMessage -t orders -p x -b broker-b -i 0");
+            List<TopicConfig> retries =
+                    IntStream.range(0, 60)
+                            .mapToObj(i -> TopicConfig.named("%RETRY%g" + i))
+                            .toList();
+            admin.cluster()
+                    .masters()
+                    .forEach(it -> admin.cluster().contents(it.address()).updateTopics(retries));
+            Dispatch.await(cluster.nameServer());
+
+            assertTrue(
+                    BrokerBacklog.ofAll(admin, new Fanout(), admin.groups().names().size())
+                            .isPresent());
+            assertLines(cluster.done("consumerProgress"), "g0 0 OFFLINE 0 2 .*");
+            assertLines(cluster.done("statsAll"), "orders g0 2 .*");
         }
     }
 

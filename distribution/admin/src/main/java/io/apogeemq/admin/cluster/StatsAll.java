@@ -38,11 +38,15 @@ public final class StatsAll {
     private static void run(Invocation call) {
         Optional<String> wanted = call.arguments().text("topic");
         List<Row> rows = new ArrayList<>();
-        for (String topic : call.admin().topics().names()) {
+        SortedSet<String> topics = call.admin().topics().names();
+        var readers =
+                new TopicReaders(
+                        call.admin(), call.fanout(), wanted.isPresent() ? 1 : topics.size());
+        for (String topic : topics) {
             if (wanted.map(topic::equals)
                     .orElse(!TopicName.isRetry(topic) && !TopicName.isDeadLetter(topic))) {
                 try {
-                    rows.addAll(rows(call.admin(), topic));
+                    rows.addAll(rows(call.admin(), readers, topic));
                 } catch (MqException e) {
                     call.warn("topic '" + topic + "' skipped: " + e.getMessage());
                 }
@@ -73,16 +77,17 @@ public final class StatsAll {
     }
 
     /** One row per group of the topic, or a single row without a group. */
-    private static List<Row> rows(AdminClient admin, String topic) {
-        Traffic in = Traffic.of(admin, topic, "TOPIC_PUT_NUMS", topic);
-        SortedSet<String> groups = admin.topics().groups(topic);
+    private static List<Row> rows(AdminClient admin, TopicReaders readers, String topic) {
+        List<String> addresses = admin.topics().addresses(topic, Optional.empty());
+        Traffic in = Traffic.of(admin, addresses, "TOPIC_PUT_NUMS", topic);
+        SortedSet<String> groups = readers.groups(topic, addresses);
         if (groups.isEmpty()) {
             return List.of(new Row(topic, "", 0, in.tps, 0, in.day, 0));
         }
         List<Row> rows = new ArrayList<>();
         for (String group : groups) {
-            Traffic out = Traffic.of(admin, topic, "GROUP_GET_NUMS", topic + "@" + group);
-            long behind = admin.backlog().ofGroup(group, topic).totalByOffsets().behind();
+            Traffic out = Traffic.of(admin, addresses, "GROUP_GET_NUMS", topic + "@" + group);
+            long behind = readers.behind(group, topic, addresses);
             rows.add(new Row(topic, group, behind, in.tps, out.tps, in.day, out.day));
         }
         return rows;
@@ -90,10 +95,10 @@ public final class StatsAll {
 
     /** A statistic summed over all brokers: messages per second, and in 24 hours. */
     private record Traffic(double tps, long day) {
-        static Traffic of(AdminClient admin, String topic, String name, String key) {
+        static Traffic of(AdminClient admin, List<String> addresses, String name, String key) {
             double tps = 0;
             long day = 0;
-            for (String address : admin.topics().addresses(topic, Optional.empty())) {
+            for (String address : addresses) {
                 Optional<BrokerStatsData> part = admin.cluster().stats(address, name, key);
                 if (part.isPresent()) {
                     tps += part.get().statsMinute().tps();

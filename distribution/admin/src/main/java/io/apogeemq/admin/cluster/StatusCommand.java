@@ -23,8 +23,17 @@ public final class StatusCommand {
         call.admin().cluster().info(); // fails like other commands if no NameServer answers
         ClusterHealth health = new Doctor(call.admin(), call.fanout()).health();
         GroupTable groups =
-                GroupTable.ask(call, health.answering().stream().map(BrokerRow::broker).toList());
-        var screen = new StatusScreen(health, groups);
+                GroupTable.ask(
+                        call,
+                        health.answering().stream().map(BrokerRow::broker).toList(),
+                        health.groups());
+        var screen =
+                new StatusScreen(
+                        health,
+                        groups.lacking(
+                                health.withoutMaster().stream()
+                                        .map(it -> it + ": no master")
+                                        .toList()));
         call.answer(screen, screen::print);
         groups.problems().forEach(call::warn);
     }

@@ -105,19 +105,24 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
                     "Messages/s",
                     String.format(
                             Locale.ROOT,
-                            "%.1f in, %.1f out, over the last minute",
+                            hasAllRates()
+                                    ? "%.1f in, %.1f out, over the last minute"
+                                    : "%.1f+ in, %.1f+ out, over the last minute",
                             inTps(),
                             outTps()));
         }
         String groups =
                 table.groups().size()
                         + "; total lag: "
-                        + sum(GroupSummaries::lag)
+                        + table.figure(sum(GroupSummaries::lag))
                         + "; open dead letters: "
-                        + sum(it -> it.deadLetters().open());
+                        + table.figure(sum(it -> it.deadLetters().open()));
         line(out, "Groups", table.groups().isEmpty() && !isComplete() ? "unknown" : groups);
         if (!isComplete()) {
-            line(out, "Incomplete", "not every replica set has told its figures");
+            line(
+                    out,
+                    "Incomplete",
+                    "not every replica set has told its figures; a + marks the sums that may be higher");
         }
         GroupTable behind = table.mostBehind(TOP_GROUPS);
         if (!behind.groups().isEmpty()) {
@@ -174,8 +179,11 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
     }
 
     private boolean isComplete() {
-        return table.problems().isEmpty()
-                && health.withoutMaster().isEmpty()
+        return table.problems().isEmpty() && hasAllRates();
+    }
+
+    private boolean hasAllRates() {
+        return health.withoutMaster().isEmpty()
                 && health.answering().stream().allMatch(BrokerRow::hasAnswered);
     }
 

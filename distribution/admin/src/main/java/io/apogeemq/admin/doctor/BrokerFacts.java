@@ -34,6 +34,11 @@ record BrokerFacts(
         return About.broker(node.brokerName(), node.address());
     }
 
+    /** Empty if it was not asked for them, or has not told them. */
+    Optional<List<GroupSummary>> toldGroups() {
+        return groups.flatMap(Asked::answer).flatMap(it -> it);
+    }
+
     /** A refusal is an answer too. */
     boolean answers() {
         return !status.isSilent();

@@ -5,7 +5,10 @@ import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.output.BrokerRow;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,6 +19,7 @@ import java.util.TreeSet;
  * @param servers the nodes, or else the brokers
  * @param answering the brokers that answer, sorted by name and id
  * @param withoutMaster the replica sets of which no master answers
+ * @param groups by address, of the masters that have told them
  */
 public record ClusterHealth(
         boolean isOfNodes,
@@ -24,6 +28,7 @@ public record ClusterHealth(
         Attendance controllers,
         List<BrokerRow> answering,
         List<String> withoutMaster,
+        Map<String, List<GroupSummary>> groups,
         Diagnosis diagnosis) {
     /** How many servers of a kind answer. */
     public record Attendance(long up, long known) implements JsonBody {
@@ -38,18 +43,27 @@ public record ClusterHealth(
         }
     }
 
+    static List<ServerHealth> serversOf(ClusterFacts cluster) {
+        return cluster.topology()
+                .layout()
+                .map(it -> ServerHealth.ofNodes(cluster, it))
+                .orElseGet(() -> ServerHealth.ofBrokers(cluster));
+    }
+
     static ClusterHealth of(ClusterFacts cluster, Diagnosis diagnosis) {
         Topology topology = cluster.topology();
         Optional<NodeLayout> layout = topology.layout();
-        List<ServerHealth> servers =
-                layout.map(it -> ServerHealth.ofNodes(cluster, it))
-                        .orElseGet(() -> ServerHealth.ofBrokers(cluster));
+        List<ServerHealth> servers = serversOf(cluster);
         Set<String> withoutMaster = new TreeSet<>();
         for (ServerHealth server : servers) {
             withoutMaster.addAll(server.copies());
             withoutMaster.addAll(server.down());
         }
         servers.forEach(it -> it.leads().forEach(withoutMaster::remove));
+        Map<String, List<GroupSummary>> groups = new HashMap<>();
+        for (BrokerFacts broker : cluster.brokers()) {
+            broker.toldGroups().ifPresent(it -> groups.put(broker.node().address(), it));
+        }
         return new ClusterHealth(
                 layout.isPresent(),
                 servers,
@@ -67,6 +81,7 @@ public record ClusterHealth(
                         .map(BrokerFacts::row)
                         .toList(),
                 List.copyOf(withoutMaster),
+                Map.copyOf(groups),
                 diagnosis);
     }
 }

@@ -183,7 +183,12 @@ public final class ClusterSurvey {
         List<BrokerFacts> brokers =
                 fanout.each(
                         nodes,
-                        it -> broker(it, topology.settings().get(nodes.indexOf(it)), hasSeveral));
+                        it ->
+                                broker(
+                                        it,
+                                        topology.settings().get(nodes.indexOf(it)),
+                                        hasSeveral,
+                                        speaksForItsSet(it, nodes)));
         var guards = new AccessSurvey(admin, inspections, fanout);
         List<AccessFacts> access = guards.access(topology, brokers);
         VitalFacts vitals = vitals(access);
@@ -337,29 +342,37 @@ public final class ClusterSurvey {
                 .toList();
     }
 
+    /** The master does, or else the first slave. */
+    private static boolean speaksForItsSet(BrokerNode node, List<BrokerNode> sorted) {
+        int index = sorted.indexOf(node);
+        return node.isMaster()
+                || index == 0
+                || !sorted.get(index - 1).brokerName().equals(node.brokerName());
+    }
+
     private BrokerFacts broker(
-            BrokerNode node, Asked<Map<String, String>> settings, boolean hasOtherMasters) {
+            BrokerNode node,
+            Asked<Map<String, String>> settings,
+            boolean hasOtherMasters,
+            boolean speaksForItsSet) {
         String address = node.address();
         Asked<StatusRows> status = settings.then(() -> status(admin, address));
         Asked<HaStatus> replication = replication(status);
-        Asked<BrokerInspection> inspection = replication.then(() -> inspections.broker(address));
-        Optional<Asked<OpenTransactionList>> transactions =
-                Optional.of(node)
-                        .filter(it -> it.isMaster() && !BrokerFacts.isStandby(status))
-                        .map(
-                                it ->
-                                        inspection.then(
-                                                () ->
-                                                        admin.transactions()
-                                                                .open(
-                                                                        address,
-                                                                        0,
-                                                                        OLDEST_TRANSACTIONS)));
+        // The groups come first and in pages. The inspection then finds their queues read.
+        var groups =
+                Optional.of(replication)
+                        .filter(it -> node.isMaster() && !BrokerFacts.isStandby(status))
+                        .map(it -> it.then(() -> admin.backlog().summaries(address)));
+        Asked<?> last = groups.isPresent() ? groups.get() : replication;
+        var query = new BrokerInspection.Query(false, !speaksForItsSet);
+        Asked<BrokerInspection> inspection = last.then(() -> inspections.broker(address, query));
+        Supplier<OpenTransactionList> oldest =
+                () -> admin.transactions().open(address, 0, OLDEST_TRANSACTIONS);
+        var transactions = groups.map(any -> inspection.then(oldest));
         Optional<Asked<List<Setting>>> declared =
                 transactions
                         .filter(it -> hasOtherMasters)
                         .map(it -> it.then(() -> admin.growth().settings(address)));
-        var groups = transactions.map(it -> it.then(() -> admin.backlog().summaries(address)));
         return new BrokerFacts(
                 node, status, settings, replication, transactions, inspection, declared, groups);
     }

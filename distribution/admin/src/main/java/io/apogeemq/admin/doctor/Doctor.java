@@ -53,6 +53,7 @@ public final class Doctor {
                     new OldTransactions(),
                     new UnorderedGroups(),
                     new TroubledGroups(),
+                    new PartialSums(),
                     new UnwellServers());
 
     /** Within this time, a member or controller that a plan moves has handed over or connected. */

@@ -14,6 +14,7 @@ import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.connection.ClientConnections;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Says why a consumer group does not progress.
@@ -88,6 +89,12 @@ public final class ConsumerExplainer {
             GroupFacts facts =
                     new GroupSurvey(connections, fanout, group, patience).gather(registry);
             CHECKS.forEach(check -> check.run(facts, findings));
+            findings.markPartial(
+                    facts.setsWithout(BrokerView::lag),
+                    Set.of(Kind.NO_MEMBER, Kind.PAUSED, Kind.TOO_SLOW));
+            findings.markPartial(
+                    facts.setsWithout(BrokerView::inspection),
+                    Set.of(Kind.OPEN_DEAD_LETTERS, Kind.SET_ASIDE));
         }
         if (findings.count(Kind.NO_BROKER) + findings.count(Kind.BROKER_UNREACHABLE) > 0
                 && isOfNodes(registry)) {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -90,6 +91,14 @@ record GroupFacts(
         return brokers.stream()
                 .flatMap(it -> it.connected().stream())
                 .max(Comparator.comparingInt(it -> it.connectionSet().size()));
+    }
+
+    /** The replica sets that have not given one of the answers. */
+    List<String> setsWithout(Function<BrokerView, Asked<?>> part) {
+        return brokers.stream()
+                .filter(it -> part.apply(it).answer().isEmpty())
+                .map(it -> it.node().brokerName())
+                .toList();
     }
 
     boolean isBroadcasting() {

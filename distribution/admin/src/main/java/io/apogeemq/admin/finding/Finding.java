@@ -32,6 +32,9 @@ public record Finding(
         List<String> alternative) {
     private static final String LAYOUT = "layout";
 
+    /** The replica sets that its sums leave out. */
+    static final String UNCOUNTED = "uncounted";
+
     public Finding {
         facts = Collections.unmodifiableMap(new LinkedHashMap<>(facts));
         arguments = List.copyOf(arguments);
@@ -81,8 +84,12 @@ public record Finding(
     }
 
     Finding ofNodes() {
+        return with(LAYOUT, new Fact.Text("nodes"));
+    }
+
+    Finding with(String name, Fact fact) {
         Map<String, Fact> more = new LinkedHashMap<>(facts);
-        more.put(LAYOUT, new Fact.Text("nodes"));
+        more.put(name, fact);
         return new Finding(kind, variant, severity, about, more, arguments, alternative);
     }
 
@@ -139,6 +146,10 @@ public record Finding(
                                 .append(sentences.text(more, all));
                     }
                 });
+        if (part.equals("evidence") && facts.containsKey(UNCOUNTED)) {
+            text.append(sentences.text("list.sentences"))
+                    .append(sentences.text("list.uncounted", all));
+        }
         return text.toString();
     }
 

@@ -36,6 +36,17 @@ public final class Findings {
         return found.stream().filter(it -> it.kind() == kind).count();
     }
 
+    /** Marks the sums in the findings of these kinds as lacking some replica sets, if there are any. */
+    public void markPartial(List<String> sets, Set<Kind> kinds) {
+        if (!sets.isEmpty()) {
+            found.replaceAll(
+                    it ->
+                            kinds.contains(it.kind())
+                                    ? it.with(Finding.UNCOUNTED, new Fact.Names(sets))
+                                    : it);
+        }
+    }
+
     /** Takes back findings that another one explains. */
     public void remove(Predicate<Finding> isExplained) {
         found.removeIf(isExplained);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.ResourceBundle;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,6 +22,10 @@ final class Sentences {
     private static final List<String> BYTE_UNITS =
             List.of("KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
     private static final int MAX_NAMES = 8;
+
+    /** The facts that are added up over replica sets. */
+    private static final Set<String> SUMS =
+            Set.of("behind", "open", "inHour", "stored", "messages");
 
     private final ResourceBundle texts;
 
@@ -56,11 +61,13 @@ final class Sentences {
         if (fact == null) {
             throw new IllegalArgumentException("text '" + key + "' needs " + place.group());
         }
+        boolean isPartial = facts.containsKey(Finding.UNCOUNTED) && SUMS.contains(place.group(1));
+        String words = isPartial ? text("list.at-least").formatted(words(fact)) : words(fact);
         if (place.group(2) == null) {
-            return words(fact);
+            return words;
         }
         boolean isOne = fact instanceof Fact.Amount amount && amount.value() == 1;
-        return words(fact) + " " + place.group(isOne ? 2 : 3);
+        return words + " " + place.group(isOne ? 2 : 3);
     }
 
     private String words(Fact fact) {

@@ -4,6 +4,7 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.census.BrokerBacklog;
 import io.apogeemq.client.admin.Backlog;
 import io.apogeemq.client.admin.Groups;
 import io.apogeemq.common.error.MqException;
@@ -11,12 +12,15 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.LagReport;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Shows the lag of all groups, or of one group by queue.
@@ -111,15 +115,42 @@ public final class ConsumerProgress {
     private static void runOverview(Invocation call) {
         Groups groups = call.admin().groups();
         List<GroupOverview.Row> rows = new ArrayList<>();
-        for (String group : groups.names()) {
+        Set<String> names = groups.names();
+        boolean isNarrowed = call.arguments().has("topicName") || call.arguments().has("cluster");
+        List<BrokerBacklog> brokers =
+                isNarrowed
+                        ? List.of()
+                        : BrokerBacklog.ofAll(call.admin(), call.fanout(), names.size())
+                                .orElse(List.of());
+        for (String group : names) {
             try {
-                rows.add(row(call, groups, group));
+                boolean isListed = brokers.stream().anyMatch(it -> it.groups().containsKey(group));
+                rows.add(isListed ? listedRow(brokers, groups, group) : row(call, groups, group));
             } catch (MqException e) {
                 call.warn("group '" + group + "' skipped: " + e.getMessage());
             }
         }
         GroupOverview overview = new GroupOverview(rows);
         call.answer(overview, overview::print);
+    }
+
+    /** Only a group that has members takes a request, for their version and type. */
+    private static GroupOverview.Row listedRow(
+            List<BrokerBacklog> brokers, Groups groups, String group) {
+        Optional<ConsumerConnection> members = Optional.empty();
+        List<TopicLag> lags = new ArrayList<>();
+        double consumeTps = 0;
+        for (BrokerBacklog broker : brokers) {
+            lags.addAll(broker.lagsOf(group));
+            GroupSummary listed = broker.groups().get(group);
+            if (listed != null) {
+                consumeTps += listed.consumeTps();
+                if (members.isEmpty() && listed.members().orElse(0) > 0) {
+                    members = groups.members(broker.address(), group);
+                }
+            }
+        }
+        return GroupOverview.Row.of(group, members, new LagReport(lags, consumeTps, true), true);
     }
 
     private static GroupOverview.Row row(Invocation call, Groups groups, String group) {

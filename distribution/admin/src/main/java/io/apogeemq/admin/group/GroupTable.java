@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Consumer groups with one row each. Immutable.
@@ -21,15 +22,25 @@ import java.util.function.Function;
  * @param problems why replica sets are missing from the figures
  */
 public record GroupTable(List<GroupSummary> groups, List<String> problems) {
-    /** Asks the first of these brokers in each replica set. */
-    public static GroupTable ask(Invocation call, List<BrokerNode> brokers) {
+    /**
+     * Asks the first of these brokers in each replica set.
+     *
+     * @param known by address, the answers that need not be asked for again
+     */
+    public static GroupTable ask(
+            Invocation call, List<BrokerNode> brokers, Map<String, List<GroupSummary>> known) {
         AdminClient admin = call.admin();
         Map<String, String> bySet = new TreeMap<>();
         brokers.forEach(it -> bySet.putIfAbsent(it.brokerName(), it.address()));
         List<GroupSummaries> answers = new ArrayList<>();
         List<String> problems = new ArrayList<>();
+        Function<String, GroupSummaries> at =
+                address ->
+                        known.containsKey(address)
+                                ? new GroupSummaries(known.get(address), false)
+                                : GroupSummaries.ask(admin, address);
         Function<String, Asked<GroupSummaries>> question =
-                set -> Asked.of(set, () -> GroupSummaries.ask(admin, bySet.get(set)));
+                set -> Asked.of(set, () -> at.apply(bySet.get(set)));
         for (var asked : call.fanout().each(List.copyOf(bySet.keySet()), question)) {
             asked.answer()
                     .ifPresentOrElse(
@@ -38,6 +49,16 @@ public record GroupTable(List<GroupSummary> groups, List<String> problems) {
         }
         List<GroupSummary> groups = GroupSummaries.merge(admin, answers, problems::add);
         return new GroupTable(groups, List.copyOf(problems));
+    }
+
+    /** The same figures, which also lack the replica sets that could not be asked. */
+    public GroupTable lacking(List<String> more) {
+        return new GroupTable(groups, Stream.concat(problems.stream(), more.stream()).toList());
+    }
+
+    /** A sum, with a plus behind it if a replica set is missing. */
+    public String figure(long sum) {
+        return problems.isEmpty() ? Long.toString(sum) : sum + "+";
     }
 
     /** The groups with the largest lags. */
@@ -50,7 +71,7 @@ public record GroupTable(List<GroupSummary> groups, List<String> problems) {
                 .column("#Group", 0, it -> TextTable.shortened(it.group(), maxNameWidth))
                 .column("#State", 0, GroupTable::state)
                 .column("#Members", 0, it -> LagText.count(it.members()))
-                .column("#Lag", 0, GroupSummaries::lag)
+                .column("#Lag", 0, it -> figure(GroupSummaries.lag(it)))
                 .column(
                         "#Oldest",
                         0,
@@ -58,7 +79,7 @@ public record GroupTable(List<GroupSummary> groups, List<String> problems) {
                                 GroupSummaries.lag(it) == 0
                                         ? "-"
                                         : LagText.time(it.lag().oldestAgeMillis()))
-                .column("#DeadLetters", 0, it -> it.deadLetters().open())
+                .column("#DeadLetters", 0, it -> figure(it.deadLetters().open()))
                 .print(out);
     }
 
@@ -71,6 +92,9 @@ public record GroupTable(List<GroupSummary> groups, List<String> problems) {
                     .strings("topics", group.topics());
             group.members().ifPresent(it -> out.member("members", it));
             out.member("lag", GroupSummaries.lag(group));
+            if (!problems.isEmpty()) {
+                out.member("partial", true);
+            }
             LagText.writeTime(out, "oldestAgeMillis", group.lag().oldestAgeMillis());
             out.member("deadLetters", group.deadLetters().count())
                     .member("openDeadLetters", group.deadLetters().open())

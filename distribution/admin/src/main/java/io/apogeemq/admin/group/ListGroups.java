@@ -7,8 +7,8 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.Targets.IfMissing;
 import io.apogeemq.admin.census.Census;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The command {@code groupList}. Threads: confined to the main thread. */
@@ -24,9 +24,10 @@ public final class ListGroups {
 
     private static void run(Invocation call) {
         Census census = Targets.census(call, Optional.empty(), IfMissing.SHOW, all -> all);
-        GroupTable table = GroupTable.ask(call, census.brokers());
-        List<String> problems = new ArrayList<>(table.problems());
-        census.missing().forEach(it -> problems.add(it.text()));
+        GroupTable table =
+                GroupTable.ask(call, census.brokers(), Map.of())
+                        .lacking(census.missing().stream().map(Census.Missing::text).toList());
+        List<String> problems = table.problems();
         call.answerMembers(
                 json -> table.write(json.strings("problems", problems), "groups"),
                 out -> table.print(out, Integer.MAX_VALUE));

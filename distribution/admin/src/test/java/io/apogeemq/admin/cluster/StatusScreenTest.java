@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import org.junit.jupiter.api.Test;
 
@@ -61,6 +62,7 @@ class StatusScreenTest {
                         all,
                         List.of(),
                         sets,
+                        Map.of(),
                         new Diagnosis(List.of(), 0, List.of(), List.of()));
         var text = new ByteArrayOutputStream();
         new StatusScreen(health, new GroupTable(List.of(), List.of()))

@@ -1,0 +1,58 @@
+package io.apogeemq.admin.census;
+
+import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * All groups of one broker with their lag, for tables that would otherwise ask for each row.
+ *
+ * @param groups those of applications, by name
+ * @param lags by group
+ */
+public record BrokerBacklog(
+        String address, Map<String, GroupSummary> groups, Map<String, List<TopicLag>> lags) {
+    /** Up to so many rows, single questions are cheap, and they need fewer rights. */
+    private static final int FEW_ROWS = 50;
+
+    /** Asks one broker of each name. Empty if that is not worth it, or if one of them does not tell. */
+    public static Optional<List<BrokerBacklog>> ofAll(AdminClient admin, Fanout fanout, int rows) {
+        if (rows <= FEW_ROWS) {
+            return Optional.empty();
+        }
+        Map<String, String> bySet = new TreeMap<>();
+        admin.cluster().brokers().forEach(it -> bySet.putIfAbsent(it.brokerName(), it.address()));
+        List<BrokerBacklog> told =
+                fanout
+                        .each(List.copyOf(bySet.values()), it -> Asked.of(it, () -> ask(admin, it)))
+                        .stream()
+                        .flatMap(it -> it.answer().stream())
+                        .toList();
+        return Optional.of(told).filter(it -> it.size() == bySet.size());
+    }
+
+    private static BrokerBacklog ask(AdminClient admin, String address) {
+        Map<String, GroupSummary> groups = new HashMap<>();
+        admin.backlog()
+                .summaries(address)
+                .orElse(List.of())
+                .forEach(it -> groups.put(it.group(), it));
+        return new BrokerBacklog(
+                address,
+                groups,
+                admin.backlog().sumsOnBroker(address).stream()
+                        .collect(Collectors.groupingBy(TopicLag::group)));
+    }
+
+    public List<TopicLag> lagsOf(String group) {
+        return lags.getOrDefault(group, List.of());
+    }
+}
