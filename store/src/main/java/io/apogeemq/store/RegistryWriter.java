@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Keeps the {@link QueueRegistry} up to date: at checkpoints, when a topic is deleted, and at a
@@ -43,6 +45,7 @@ final class RegistryWriter implements CheckpointThread.QueueLengths {
     private final ReentrantLock lock = new ReentrantLock();
     private volatile long writtenBelow; // written under lock
     private int writtenBytes; // guarded by lock
+    private boolean isFileCurrent = true; // guarded by lock: false after a failed write
     private List<Queue> withoutFiles; // guarded by lock: of the last version
 
     private record QueueKey(String topic, int queueId) {}
@@ -68,7 +71,14 @@ final class RegistryWriter implements CheckpointThread.QueueLengths {
         try {
             long pause = (long) LOG_PER_BYTE * Math.max(0, writtenBytes - SMALL_BYTES);
             if (onDiskBelow > writtenBelow + pause) {
-                write(onDiskBelow, "", queues.registeredBelow(onDiskBelow, withoutFiles));
+                // Many queues take seconds. If a deletion waits, the next round does it.
+                BooleanSupplier goesOn = () -> pause == 0 || !lock.hasQueuedThreads();
+                List<Queue> all =
+                        queues.registeredBelow(
+                                onDiskBelow, withoutFiles, any -> goesOn.getAsBoolean());
+                if (goesOn.getAsBoolean()) { // a thread that has begun to wait still does
+                    write(onDiskBelow, "", all);
+                }
             }
         } finally {
             lock.unlock();
@@ -108,6 +118,7 @@ final class RegistryWriter implements CheckpointThread.QueueLengths {
                 }
             }
             if (hasNew) {
+                isFileCurrent = false;
                 withoutFiles = List.copyOf(numbers.values());
                 write(writtenBelow, "", queues.registeredBelow(writtenBelow, withoutFiles));
             }
@@ -135,7 +146,7 @@ final class RegistryWriter implements CheckpointThread.QueueLengths {
                 }
             }
             withoutFiles = numbers;
-            write(writtenBelow, "", queues.registeredBelow(writtenBelow, withoutFiles));
+            rewrite(topic -> deletedTopics.wasDeleted(topic) || topics.contains(topic));
         } finally {
             lock.unlock();
         }
@@ -166,12 +177,27 @@ final class RegistryWriter implements CheckpointThread.QueueLengths {
         }
     }
 
+    /** Keeps the rows of other topics as the file has them, so that their queues are not read. */
+    private void rewrite(Predicate<String> isChanged) throws IOException {
+        Optional<QueueRegistry.Content> last =
+                registry.readIfIntact()
+                        .filter(it -> isFileCurrent && it.asOfPhysicalOffset() == writtenBelow);
+        List<Queue> all = new ArrayList<>(last.orElse(QueueRegistry.Content.EMPTY).queues());
+        all.removeIf(it -> isChanged.test(it.topic()));
+        all.addAll(
+                queues.registeredBelow(
+                        writtenBelow, withoutFiles, last.isPresent() ? isChanged : any -> true));
+        write(writtenBelow, "", all);
+    }
+
     private void write(long asOf, String pageCacheId, List<Queue> all) throws IOException {
+        isFileCurrent = false;
         List<QueueRegistry.Deleted> deleted = new ArrayList<>();
         deletedTopics
                 .snapshot()
                 .forEach((topic, below) -> deleted.add(new QueueRegistry.Deleted(topic, below)));
         writtenBytes = registry.write(new QueueRegistry.Content(asOf, pageCacheId, all, deleted));
+        isFileCurrent = true;
         writtenBelow = asOf;
         withoutFiles = all.stream().filter(queue -> !queue.hasFiles()).toList();
     }

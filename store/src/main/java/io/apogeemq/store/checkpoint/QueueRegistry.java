@@ -231,10 +231,20 @@ public final class QueueRegistry {
 
     /** Whether the file itself is there and valid, whatever its backup holds. */
     public boolean isIntact() {
+        return intactBytes().isPresent();
+    }
+
+    /** What the file itself holds, if it {@link #isIntact}. */
+    public Optional<Content> readIfIntact() throws IOException {
+        Optional<byte[]> bytes = intactBytes();
+        return bytes.isPresent() ? Optional.of(parse(bytes.get())) : Optional.empty();
+    }
+
+    private Optional<byte[]> intactBytes() {
         try {
-            return files.read(file.path()).filter(QueueRegistry::isValid).isPresent();
+            return files.read(file.path()).filter(QueueRegistry::isValid);
         } catch (IOException e) {
-            return false;
+            return Optional.empty();
         }
     }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,7 +70,10 @@ public final class ConsumeQueueTable implements DerivedStore {
     private final EntryRepair repair;
     private final DirtyQueues dirty = new DirtyQueues();
     private final Tails tails;
-    private final ReentrantLock removal = new ReentrantLock();
+
+    /** Fair, or a deletion would hold up the dispatch for a whole round of flushes. */
+    private final ReentrantLock removal = new ReentrantLock(true);
+
     private final ConcurrentHashMap<String, ConsumeQueue[]> topics = new ConcurrentHashMap<>();
 
     // confined to the checkpoint thread, later to the closing one
@@ -433,10 +437,17 @@ public final class ConsumeQueueTable implements DerivedStore {
      */
     public List<QueueRegistry.Queue> registeredBelow(
             long physicalOffset, List<QueueRegistry.Queue> withoutFiles) throws IOException {
+        return registeredBelow(physicalOffset, withoutFiles, topic -> true);
+    }
+
+    /** The same for some topics. Each queue that has grown beyond the offset is read. */
+    public List<QueueRegistry.Queue> registeredBelow(
+            long physicalOffset, List<QueueRegistry.Queue> withoutFiles, Predicate<String> isWanted)
+            throws IOException {
         List<QueueRegistry.Queue> all = new ArrayList<>();
         for (ConsumeQueue[] queues : topics.values()) {
             for (ConsumeQueue queue : queues) {
-                if (queue != null && !isDeleted(queue)) {
+                if (queue != null && isWanted.test(queue.topic()) && !isDeleted(queue)) {
                     long deletedBelow = deletedTopics.below(queue.topic());
                     all.add(queue.registeredBelow(physicalOffset, deletedBelow));
                 }
@@ -444,7 +455,7 @@ public final class ConsumeQueueTable implements DerivedStore {
         }
         for (QueueRegistry.Queue queue : withoutFiles) {
             Optional<ConsumeQueue> now = find(queue.topic(), queue.queueId());
-            if (now.isEmpty() || isDeleted(now.get())) {
+            if (isWanted.test(queue.topic()) && (now.isEmpty() || isDeleted(now.get()))) {
                 all.add(queue);
             }
         }

@@ -95,6 +95,12 @@ final class OldStore implements AutoCloseable {
         flushed.join();
     }
 
+    void delete(String topic) {
+        var deleted = store.deleteTopicBelow(topic, store.offsets().max());
+        loops.takeTurns(random);
+        deleted.join();
+    }
+
     void checkpoint() {
         clock.advance(config.checkpointInterval());
         loops.takeTurns(random);
