@@ -1,6 +1,7 @@
 package io.apogeemq.namesrv.route;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -15,15 +16,19 @@ import java.util.function.Consumer;
  * <p>Threads: immutable; an {@link Edit} is confined to the thread that makes it.
  */
 final class TopicIndex {
-    private static final int SHARDS = 4096; // a power of two
+    private static final int PER_ROW = 64;
+    private static final int SHARDS = PER_ROW * PER_ROW; // a power of two
 
-    static final TopicIndex EMPTY = new TopicIndex(Collections.nCopies(SHARDS, Map.of()), 0, 0);
+    static final TopicIndex EMPTY =
+            new TopicIndex(
+                    Collections.nCopies(PER_ROW, Collections.nCopies(PER_ROW, Map.of())), 0, 0);
 
-    private final List<Map<String, TopicPlacement>> shards;
+    private final List<List<Map<String, TopicPlacement>>>
+            shards; // in rows, of which an edit copies few
     private final int count;
     private final int placements; // topics, counted once per broker
 
-    private TopicIndex(List<Map<String, TopicPlacement>> shards, int count, int placements) {
+    private TopicIndex(List<List<Map<String, TopicPlacement>>> shards, int count, int placements) {
         this.shards = shards;
         this.count = count;
         this.placements = placements;
@@ -38,12 +43,18 @@ final class TopicIndex {
     }
 
     Optional<TopicPlacement> find(String topic) {
-        return Optional.ofNullable(shards.get(shardOf(topic)).get(topic));
+        return findIn(shards, topic);
+    }
+
+    private static Optional<TopicPlacement> findIn(
+            List<List<Map<String, TopicPlacement>>> shards, String topic) {
+        int shard = shardOf(topic);
+        return Optional.ofNullable(shards.get(shard / PER_ROW).get(shard % PER_ROW).get(topic));
     }
 
     void forEach(Consumer<TopicPlacement> action) {
-        for (Map<String, TopicPlacement> shard : shards) {
-            shard.values().forEach(action);
+        for (List<Map<String, TopicPlacement>> row : shards) {
+            row.forEach(shard -> shard.values().forEach(action));
         }
     }
 
@@ -58,8 +69,9 @@ final class TopicIndex {
 
     /** Collects changes; the original index is not modified. */
     final class Edit {
-        private final List<Map<String, TopicPlacement>> edited = new ArrayList<>(shards);
-        private final boolean[] isOwn = new boolean[SHARDS];
+        private final List<List<Map<String, TopicPlacement>>> edited = new ArrayList<>(shards);
+        private final BitSet ownRows = new BitSet();
+        private final BitSet ownShards = new BitSet();
         private int editedCount = count;
         private int editedPlacements = placements;
         private boolean isChanged;
@@ -71,7 +83,7 @@ final class TopicIndex {
         }
 
         Optional<TopicPlacement> find(String topic) {
-            return Optional.ofNullable(edited.get(shardOf(topic)).get(topic));
+            return findIn(edited, topic);
         }
 
         void put(TopicPlacement topic) {
@@ -91,7 +103,7 @@ final class TopicIndex {
             }
         }
 
-        /** The modified index, or the original one if nothing changed. */
+        /** The modified index, or the original one if nothing changed. It ends the edit. */
         TopicIndex done() {
             return isChanged
                     ? new TopicIndex(List.copyOf(edited), editedCount, editedPlacements)
@@ -100,12 +112,18 @@ final class TopicIndex {
 
         private Map<String, TopicPlacement> ownShard(String topic) {
             int shard = shardOf(topic);
-            if (!isOwn[shard]) {
-                edited.set(shard, new HashMap<>(edited.get(shard)));
-                isOwn[shard] = true;
+            int row = shard / PER_ROW;
+            int column = shard % PER_ROW;
+            if (!ownRows.get(row)) {
+                edited.set(row, new ArrayList<>(edited.get(row)));
+                ownRows.set(row);
+            }
+            if (!ownShards.get(shard)) {
+                edited.get(row).set(column, new HashMap<>(edited.get(row).get(column)));
+                ownShards.set(shard);
             }
             isChanged = true;
-            return edited.get(shard);
+            return edited.get(row).get(column);
         }
     }
 }
