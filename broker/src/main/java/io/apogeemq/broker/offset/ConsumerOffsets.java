@@ -248,6 +248,24 @@ public final class ConsumerOffsets implements CommittedOffsets {
         return groups;
     }
 
+    /** The offsets in some topics. Looks at all groups, but not for new topics. */
+    public ConsumerOffsetTable snapshotOf(Collection<String> topics) {
+        Set<String> known = topics.stream().filter(this::hasTopic).collect(Collectors.toSet());
+        List<OffsetRow> rows = new ArrayList<>();
+        for (String group : known.isEmpty() ? Set.<String>of() : byGroup.keySet()) {
+            byGroup.getOrDefault(group, new ConcurrentHashMap<>())
+                    .forEach(
+                            (topic, positions) -> {
+                                if (known.contains(topic) && !isEmpty(positions)) {
+                                    rows.add(
+                                            new OffsetRow(
+                                                    topic, group, cells(positions, any -> true)));
+                                }
+                            });
+        }
+        return new ConsumerOffsetTable(version, OffsetRow.byKey(rows), Set.of());
+    }
+
     /** Removes a group. */
     void removeGroup(String group) {
         if (byGroup.remove(group) != null | restartedGroups.remove(group)) {

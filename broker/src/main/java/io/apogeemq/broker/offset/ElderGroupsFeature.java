@@ -13,6 +13,7 @@ import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,16 +102,22 @@ public final class ElderGroupsFeature implements TopicChangeListener {
             return;
         }
         long now = host.clock().nanoTime();
+        List<Opened> due =
+                pending.values().stream()
+                        .filter(it -> now - it.dueNanos >= 0)
+                        .limit(TOPICS_PER_ROUND)
+                        .toList();
+        byte[] names = TopicList.of(due.stream().map(Opened::topic).toList()).toJson();
         // Each broker is asked once for all topics of a round.
         Map<String, CompletableFuture<Map<String, List<String>>>> asked = new ConcurrentHashMap<>();
+        Function<String, CompletableFuture<Map<String, List<String>>>> groupsAt =
+                broker -> asked.computeIfAbsent(broker, it -> groupsByTopic(it, names));
         round =
                 CompletableFuture.allOf(
-                        pending.values().stream()
-                                .filter(it -> now - it.dueNanos >= 0)
-                                .limit(TOPICS_PER_ROUND)
+                        due.stream()
                                 .map(
                                         it ->
-                                                ask(it, asked)
+                                                ask(it, groupsAt)
                                                         .whenComplete(
                                                                 (done, failure) ->
                                                                         end(it, failure)))
@@ -117,16 +125,14 @@ public final class ElderGroupsFeature implements TopicChangeListener {
     }
 
     private CompletableFuture<Void> ask(
-            Opened opened, Map<String, CompletableFuture<Map<String, List<String>>>> asked) {
+            Opened opened,
+            Function<String, CompletableFuture<Map<String, List<String>>>> groupsAt) {
         return routes.find(opened.topic)
                 .thenCompose(
                         route ->
                                 CompletableFuture.allOf(
                                         otherBrokers(route).stream()
-                                                .map(
-                                                        it ->
-                                                                asked.computeIfAbsent(
-                                                                        it, this::groupsByTopic))
+                                                .map(groupsAt)
                                                 .map(
                                                         it ->
                                                                 it.thenAccept(
@@ -153,12 +159,14 @@ public final class ElderGroupsFeature implements TopicChangeListener {
                 .toList();
     }
 
-    private CompletableFuture<Map<String, List<String>>> groupsByTopic(String address) {
+    /** RocketMQ and releases up to 0.7.0 ignore the topics, and send all offsets. */
+    private CompletableFuture<Map<String, List<String>>> groupsByTopic(
+            String address, byte[] topics) {
         return host.client()
                 .call(
                         address,
                         RemotingCommand.request(
-                                RequestCode.GET_ALL_CONSUMER_OFFSET, CommandHeader.EMPTY),
+                                RequestCode.GET_ALL_CONSUMER_OFFSET, CommandHeader.EMPTY, topics),
                         TIMEOUT)
                 .thenApply(answer -> body(address, Response.take(answer)))
                 .thenApplyAsync(

@@ -16,6 +16,7 @@ import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.backup.BackupTables;
+import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
@@ -184,9 +185,16 @@ public final class MasterTables {
         return version.apply(table).equals(known) ? Optional.empty() : Optional.of(table);
     }
 
-    /** Handles GET_ALL_CONSUMER_OFFSET. */
+    /** Handles GET_ALL_CONSUMER_OFFSET. Our brokers may name the topics that they want in the body. */
     public void consumerOffsets(RemotingCommand request, Reply reply) {
-        answer(reply, offsets.current());
+        if (request.body().isReadable()) {
+            answer(
+                    reply,
+                    committed.snapshotOf(
+                            WireJson.read(request.bodyBytes(), TopicList.class).topicList()));
+        } else {
+            answer(reply, offsets.current());
+        }
     }
 
     /** Handles GET_ALL_DELAY_OFFSET. */

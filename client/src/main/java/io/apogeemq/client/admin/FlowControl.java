@@ -54,7 +54,7 @@ public final class FlowControl {
      * @throws NotFoundException if the broker doesn't have the topic
      */
     public Quota updateTopicQuota(String brokerAddress, String topic, UnaryOperator<Quota> change) {
-        TopicConfig config = cluster.contents(brokerAddress).topics().get(topic);
+        TopicConfig config = cluster.contents(brokerAddress).topic(topic).orElse(null);
         if (config == null) {
             throw new NotFoundException(
                     "topic '" + topic + "' does not exist on broker '" + brokerAddress + "'");

@@ -164,6 +164,10 @@ final class Fleet implements AutoCloseable {
 
     // ---- the machines of clients
 
+    Network network() {
+        return network;
+    }
+
     Terminal terminal() {
         var terminal = new Terminal(time, network, nextHost(), NameServer.ADDRESS, unusedLoops);
         terminals.add(terminal);

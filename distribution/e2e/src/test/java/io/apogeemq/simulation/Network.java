@@ -49,6 +49,7 @@ final class Network {
     private final Set<String> withoutPower = new HashSet<>();
     private final List<Socket> sockets = new ArrayList<>(); // the open ones
     private boolean probesSilentPeers;
+    private int largestPiece;
     private int lastPort = 1024;
 
     Network(Timeline time) {
@@ -58,6 +59,13 @@ final class Network {
     /** From now on, clients close a connection whose peer stays silent after a timeout, as {@code SilentPeers} does. */
     void probeSilentPeers() {
         probesSilentPeers = true;
+    }
+
+    /** The most bytes that were sent at once since the last call. */
+    int takeLargestPiece() {
+        int largest = largestPiece;
+        largestPiece = 0;
+        return largest;
     }
 
     boolean probesSilentPeers() {
@@ -215,6 +223,7 @@ final class Network {
 
         /** Sends bytes in one piece. */
         void send(ByteBuffer bytes) {
+            largestPiece = Math.max(largestPiece, bytes.remaining());
             if (!inbox.isClosed() && (process.isAlive() || !bytes.hasRemaining())) {
                 long late = lateness(process.host(), other.process.host(), RETRANSMISSION);
                 underWay.add(

@@ -2,10 +2,12 @@ package io.apogeemq.simulation;
 
 import static io.apogeemq.simulation.Timeline.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.error.ClientException;
+import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -70,7 +72,7 @@ class RegistrationsTest {
                     String first = master();
                     leader().stop(15 * SECOND);
                     time.sleep(12 * SECOND);
-                    assertTrue(!master().equals(first));
+                    assertNotEquals(first, master());
                     time.sleep(PERIOD);
                     leader().kill(10 * SECOND);
                     time.sleep(PERIOD);
@@ -95,6 +97,7 @@ class RegistrationsTest {
                 });
     }
 
+    @GateOnly
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     void routesFollowTheMasterThroughRandomChangesAndFaults(long seed) {

@@ -13,6 +13,7 @@ import io.apogeemq.admin.growth.Effects;
 import io.apogeemq.admin.growth.Plan;
 import io.apogeemq.admin.growth.PlanOptions;
 import io.apogeemq.admin.growth.Report;
+import io.apogeemq.admin.operation.GroupEdit;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.QueuePermission;
@@ -21,7 +22,6 @@ import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import io.apogeemq.remoting.protocol.copyjob.DivertOrder;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -229,10 +229,10 @@ public final class TopicDivert {
 
     /** One that exists keeps its settings. */
     private void createGroup(String address, DivertOrder order) {
-        Map<String, SubscriptionGroupConfig> groups = admin.cluster().contents(address).groups();
-        if (!groups.containsKey(order.targetGroup())) {
+        if (!GroupEdit.exists(admin, address, order.targetGroup())) {
             SubscriptionGroupConfig first =
-                    groups.getOrDefault(group, SubscriptionGroupConfig.named(group));
+                    GroupEdit.present(admin, address, group)
+                            .orElse(SubscriptionGroupConfig.named(group));
             admin.groups()
                     .update(
                             address,

@@ -7,6 +7,7 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.operation.GroupDeletion;
+import io.apogeemq.admin.operation.GroupEdit;
 import org.apache.commons.cli.Option;
 
 /**
@@ -41,11 +42,7 @@ public final class DeleteSubGroup {
         String suffix = clusterName.isEmpty() ? "" : " in cluster [" + clusterName + "]";
         var deletion = new GroupDeletion(call.admin(), group, removesOffsets);
         Targets targets = Targets.of(call);
-        // Asking for the one group could create it.
-        Existence before =
-                Existence.on(
-                        targets,
-                        it -> call.admin().cluster().contents(it).groups().containsKey(group));
+        Existence before = Existence.on(targets, it -> GroupEdit.exists(call.admin(), it, group));
         targets.each(
                 address -> {
                     String warning = deletion.onBroker(address);

@@ -36,6 +36,13 @@ public final class GroupEdit {
         }
     }
 
+    /** Unlike {@link #present}, it never makes one of RocketMQ's brokers create the group. */
+    public static boolean exists(AdminClient admin, String address, String group) {
+        return isOurs(admin, address)
+                ? admin.groups().config(address, group).isPresent()
+                : admin.cluster().contents(address).groups().containsKey(group);
+    }
+
     /** Whether a broker is none of RocketMQ. */
     public static boolean isOurs(AdminClient admin, String address) {
         try {

@@ -184,7 +184,10 @@ public final class GroupChanges {
         if (GroupName.isSystem(group)) {
             throw new HttpError(400, call.ui().t("topic.isSystem", group));
         }
-        GroupDirectory.having(directory, group).require(group);
+        var exists = roster.all().masters().ask(it -> GroupEdit.exists(admin, it.address(), group));
+        if (!exists.values().contains(true)) { // it may have only offsets
+            GroupDirectory.having(directory, group).require(group);
+        }
         var deletion = new GroupDeletion(admin, group, !wanted.keepOffsets());
         roster.recount(wanted.partial());
         Lineup masters = roster.all();
