@@ -4,12 +4,14 @@ import io.apogeemq.client.error.FailedAttempt;
 import io.apogeemq.client.error.NameServersUnreachableException;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.LateConnections;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.route.NodeLookup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -91,6 +93,7 @@ public final class NameServers {
         private final int start;
         private final CompletableFuture<RemotingCommand> answer = new CompletableFuture<>();
         private final List<FailedAttempt> failures = new ArrayList<>();
+        private final LateConnections late = new LateConnections(client, clock);
         private RemotingCommand refusal; // null: no refusal yet
         private int asked;
         private int cutOffIndex = -1; // whose answer stands in for the refusal
@@ -103,11 +106,16 @@ public final class NameServers {
 
         void askNext() {
             int count = list.addresses().size();
-            if (asked == count) {
+            // A single one has had the whole time.
+            Optional<String> again = count > 1 ? late.take() : Optional.empty();
+            if (again.isEmpty() && asked == count) {
                 finish();
                 return;
             }
-            int index = (start + asked++) % count;
+            int index =
+                    again.isPresent()
+                            ? list.addresses().indexOf(again.get())
+                            : (start + asked++) % count;
             String address = list.addresses().get(index);
             long began = clock.nanoTime();
             client.call(address, request.get(), attemptTimeout(count))
@@ -115,6 +123,7 @@ public final class NameServers {
                             (response, failure) -> {
                                 if (failure != null) {
                                     hasMetSilence = true;
+                                    late.noteFailure(address, began, attemptTimeout(count));
                                     leave(index, failure.getMessage(), began);
                                 } else {
                                     judge(index, response, began);

@@ -47,7 +47,7 @@ class LastNameServerTest {
         return Duration.ofNanos(clock.nanoTime() - began).toSeconds();
     }
 
-    private static RemotingCommand received(RemotingCommand sent) {
+    static RemotingCommand received(RemotingCommand sent) {
         ByteBuf frame = Unpooled.buffer();
         new FrameEncoder().encode(sent, frame);
         return new FrameDecoder(FrameDecoder.MAX_FRAME_BYTES, new HeaderLayouts())

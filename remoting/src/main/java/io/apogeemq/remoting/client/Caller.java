@@ -18,6 +18,11 @@ public interface Caller extends AutoCloseable {
     /** Closes the connection to this address, so that the next request resolves its name again. */
     default void disconnect(String address) {}
 
+    /** Whether the connection to this address is open, and has become so within this time. */
+    default boolean hasConnectedWithin(String address, Duration time) {
+        return false;
+    }
+
     /** A view that signs requests; it shares the connections, and closing it closes them. */
     default Caller signingWith(Credentials credentials) {
         return signingWith(() -> credentials);

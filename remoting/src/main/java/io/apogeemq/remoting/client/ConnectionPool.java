@@ -12,6 +12,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -87,6 +88,13 @@ final class ConnectionPool {
         }
         ChannelConnection connection = known.join();
         return connection.isOpen() ? connection : null;
+    }
+
+    boolean hasConnectedWithin(String address, Duration time) {
+        Opening known = byAddress.get(address);
+        return known != null
+                && openConnection(address) != null
+                && System.nanoTime() - known.endedNanos() < time.toNanos();
     }
 
     /** Forgets a connection whose server is shutting down; calls in flight on it complete. */

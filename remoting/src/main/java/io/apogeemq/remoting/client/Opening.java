@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 final class Opening extends CompletableFuture<ChannelConnection> {
     private final Queue<BiConsumer<ChannelConnection, Throwable>> waiting = new ArrayDeque<>(1);
     private volatile boolean isDrained; // both are written under this lock
+    private volatile long endedNanos;
 
     Opening() {
         whenComplete((connection, failure) -> drain());
@@ -36,7 +37,13 @@ final class Opening extends CompletableFuture<ChannelConnection> {
         return isDrained;
     }
 
+    /** Valid once it is drained. */
+    long endedNanos() {
+        return endedNanos;
+    }
+
     private void drain() {
+        endedNanos = System.nanoTime();
         for (var use = next(); use != null; use = next()) {
             whenComplete(use);
         }

@@ -141,6 +141,11 @@ public final class RemotingClient implements Caller {
     }
 
     @Override
+    public boolean hasConnectedWithin(String address, Duration time) {
+        return connections.hasConnectedWithin(address, time);
+    }
+
+    @Override
     public void disconnect(String address) {
         openConnection(address).ifPresent(Connection::close);
     }

@@ -31,6 +31,11 @@ record SigningCaller(Caller unsigned, Supplier<Credentials> credentials) impleme
     }
 
     @Override
+    public boolean hasConnectedWithin(String address, Duration time) {
+        return unsigned.hasConnectedWithin(address, time);
+    }
+
+    @Override
     public void disconnect(String address) {
         unsigned.disconnect(address);
     }

@@ -5,6 +5,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.LateConnections;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -21,6 +22,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -118,6 +120,7 @@ public final class NameServers {
 
     private final class Question {
         private final List<String> all = inOrder();
+        private final LateConnections late = new LateConnections(caller, clock);
         private final int code;
         private final CommandHeader header;
         private final Function<byte[], TopicRouteData> parse;
@@ -131,22 +134,31 @@ public final class NameServers {
         /** One that has just restarted knows no topic, so "unknown" counts only if no other knows it. */
         CompletableFuture<TopicRouteData> ask(int asked, Answer bestOrNull) {
             boolean hasAnswer = bestOrNull != null;
-            if (asked == all.size()) {
+            Optional<String> again = late.take();
+            if (again.isEmpty() && asked == all.size()) {
                 return hasAnswer
                         ? CompletableFuture.completedFuture(bestOrNull.route())
                         : CompletableFuture.failedFuture(silence());
             }
-            String address = all.get(asked);
-            CompletableFuture<Answer> answer =
-                    call(address, hasAnswer || asked + 1 < all.size() ? TIMEOUT : TIMEOUT_OF_LAST);
-            if (hasAnswer && timedOutNanos.containsKey(address)) {
-                return ask(asked + 1, bestOrNull); // its answer only shows that it is back
+            String address = again.orElseGet(() -> all.get(asked));
+            int following = again.isPresent() ? asked : asked + 1;
+            Duration timeout =
+                    hasAnswer || again.isPresent() || following < all.size()
+                            ? TIMEOUT
+                            : TIMEOUT_OF_LAST;
+            long beganNanos = clock.nanoTime();
+            CompletableFuture<Answer> answer = call(address, timeout);
+            if (hasAnswer && again.isEmpty() && timedOutNanos.containsKey(address)) {
+                return ask(following, bestOrNull); // its answer only shows that it is back
             }
             return answer.handle(
                             (told, failure) -> {
+                                if (failure != null) {
+                                    late.noteFailure(address, beganNanos, timeout);
+                                }
                                 if (failure != null || !told.isFinal()) {
                                     return ask(
-                                            asked + 1,
+                                            following,
                                             failure != null
                                                     ? bestOrNull
                                                     : told.orBetter(bestOrNull));

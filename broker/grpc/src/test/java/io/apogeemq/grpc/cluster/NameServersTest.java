@@ -38,6 +38,7 @@ class NameServersTest {
     private final ManualClock clock = new ManualClock();
     private final Set<String> hung = new HashSet<>();
     private final Set<String> cutOff = new HashSet<>();
+    private final Set<String> connectedLate = new HashSet<>();
     private final List<Open> open = new ArrayList<>();
     private final NameServers servers =
             new NameServers(() -> List.of("a", "b", "c"), new KnowingNoTopic(), clock);
@@ -96,6 +97,18 @@ class NameServersTest {
         assertTrue(servers.route("Old").isDone());
     }
 
+    @Test
+    void oneWhoseHandshakeHasEndedMeanwhileIsAskedAgain() {
+        hung.addAll(List.of("a", "b", "c"));
+        CompletableFuture<TopicRouteData> route = servers.route("New");
+        timeOut();
+        hung.remove("a");
+        connectedLate.add("a");
+
+        assertEquals(Duration.ofSeconds(2), timeOut().plus(timeOut()));
+        assertEquals(List.of(), route.join().queueDatas());
+    }
+
     /** Lets the oldest open request run out, and returns how long that took. */
     private Duration timeOut() {
         Open oldest = open.remove(0);
@@ -135,6 +148,11 @@ class NameServersTest {
                                 ResponseCode.TOPIC_NOT_EXIST, "no route", CommandHeader.EMPTY));
             }
             return answer.thenApply(NameServersTest::received);
+        }
+
+        @Override
+        public boolean hasConnectedWithin(String address, Duration time) {
+            return connectedLate.contains(address);
         }
 
         @Override
