@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * The accepting side of TLS, for all ports of a process. The first byte of a connection tells TLS
  * from plaintext. Until one begins with TLS, this starts no thread and loads no implementation.
  *
- * <p>Threads: safe for any thread. Owns the thread {@code tls}, which does the expensive parts of its
- * handshakes, so a flood of them takes one core at most.
+ * <p>Threads: safe for any thread. Owns the threads {@code tls}, which do the expensive parts of its
+ * handshakes, so a flood of them takes half of the cores at most.
  */
 public final class TlsServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TlsServer.class);
@@ -29,7 +29,13 @@ public final class TlsServer implements AutoCloseable {
     /** A connection is closed if its handshake takes longer. */
     public static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
+    private static final int MAX_THREADS = 8;
     private static final int MAX_HANDSHAKES = 1024;
+
+    /** Where memory allows it, all clients of a large cluster can connect again at once. */
+    private static final int MAX_HANDSHAKES_IF_LARGE = 8192;
+
+    private static final long LARGE_HEAP_BYTES = 640L << 20;
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** What a port speaks. */
@@ -50,22 +56,30 @@ public final class TlsServer implements AutoCloseable {
     private final OwnCertificate ownCertificate;
     private final Duration handshakeTimeout;
     private final OpenHandshakes handshakes;
-    private final BoundedExecutor thread;
+    private final BoundedExecutor workers;
     private final LogThrottle failures = new LogThrottle(LOG_INTERVAL, Clock.SYSTEM);
     private volatile BiConsumer<SocketAddress, String> onRefusal = (peer, reason) -> {};
     private ServerContexts contexts; // guarded by this; null: not needed so far
 
     public TlsServer(TlsSettings settings) {
-        this(settings, HANDSHAKE_TIMEOUT, MAX_HANDSHAKES);
+        this(
+                settings,
+                HANDSHAKE_TIMEOUT,
+                Runtime.getRuntime().maxMemory() < LARGE_HEAP_BYTES
+                        ? MAX_HANDSHAKES
+                        : MAX_HANDSHAKES_IF_LARGE,
+                Runtime.getRuntime().availableProcessors());
     }
 
-    TlsServer(TlsSettings settings, Duration handshakeTimeout, int maxHandshakes) {
+    TlsServer(TlsSettings settings, Duration handshakeTimeout, int maxHandshakes, int cores) {
         this.original = null;
         this.settings = settings.server();
         this.ownCertificate = new OwnCertificate(settings);
         this.handshakeTimeout = handshakeTimeout;
         this.handshakes = new OpenHandshakes(maxHandshakes);
-        this.thread = new BoundedExecutor("tls", 1, 4 * MAX_HANDSHAKES);
+        int threads = Math.max(1, Math.min(MAX_THREADS, cores / 2));
+        this.workers =
+                new BoundedExecutor("tls", threads, 4 * Math.max(MAX_HANDSHAKES, maxHandshakes));
     }
 
     private TlsServer(TlsServer original) {
@@ -75,7 +89,7 @@ public final class TlsServer implements AutoCloseable {
         this.handshakeTimeout = original.handshakeTimeout;
         this.onRefusal = original.onRefusal;
         this.handshakes = new OpenHandshakes(MAX_HANDSHAKES / 4);
-        this.thread = new BoundedExecutor("control-tls", 1, MAX_HANDSHAKES);
+        this.workers = new BoundedExecutor("control-tls", 1, MAX_HANDSHAKES);
     }
 
     /** The same certificates for a port whose handshakes must not wait behind these. Close both. */
@@ -179,7 +193,7 @@ public final class TlsServer implements AutoCloseable {
     }
 
     boolean tryExecute(Runnable task) {
-        return thread.tryExecute(task);
+        return workers.tryExecute(task);
     }
 
     /** The listener gets each peer that is not accepted, and the reason. It must not block. */
@@ -200,6 +214,6 @@ public final class TlsServer implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.close();
+        workers.close();
     }
 }

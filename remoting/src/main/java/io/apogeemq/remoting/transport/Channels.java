@@ -28,7 +28,8 @@ import java.util.function.Function;
 
 /** Opens listening and client channels with their options. */
 public final class Channels {
-    private static final int BACKLOG = 1024;
+    /** All clients come at once after a failover. Linux lowers it to net.core.somaxconn. */
+    private static final int BACKLOG = 8192;
 
     private Channels() {}
 

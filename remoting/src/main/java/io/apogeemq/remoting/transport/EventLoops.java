@@ -52,6 +52,7 @@ public final class EventLoops implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EventLoops.class);
     private static final long STOP_TIMEOUT_SECONDS = 5;
 
+    private static final int MAX_ROUTING_THREADS = 8;
     private static final int PAGE_BYTES = 8 * 1024;
     private static final int CHUNK_ORDER = 6; // 512 KiB chunks keep an idle server small
 
@@ -136,17 +137,18 @@ public final class EventLoops implements AutoCloseable {
                 transport);
     }
 
-    /** One more thread beside those of the owner, which closes it. */
+    /** More threads beside those of the owner, which closes them. */
     private EventLoops(
             EventLoops owner,
             String purpose,
+            int threads,
             MemoryBudget budget,
             TlsServer tls,
             Optional<TlsClient> tlsClient) {
         this.owner = owner;
         this.threadName = purpose + '-' + owner.threadName;
         this.transport = owner.transport;
-        this.group = new IoThreadGroup(threadName, 1, transport.ioHandlerFactory());
+        this.group = new IoThreadGroup(threadName, threads, transport.ioHandlerFactory());
         this.allocator = owner.allocator;
         this.accepted = owner.accepted;
         this.ownPorts = owner.ownPorts;
@@ -181,6 +183,7 @@ public final class EventLoops implements AutoCloseable {
                     new EventLoops(
                             this,
                             "control",
+                            1,
                             own,
                             tls.withOwnThread(),
                             tlsClient.map(TlsClient::withOwnThread));
@@ -188,9 +191,14 @@ public final class EventLoops implements AutoCloseable {
         return control;
     }
 
-    /** Gives {@link #routing} a thread of its own, and returns it. Call once, before any port opens. */
+    /** Gives {@link #routing} threads of its own, one for every two cores, and returns them. Call once, before any port opens. */
     public EventLoops separateRouting() {
-        routing = new EventLoops(this, "routing", budget, tls, tlsClient);
+        return separateRouting(Runtime.getRuntime().availableProcessors());
+    }
+
+    EventLoops separateRouting(int cores) {
+        int threads = Math.max(1, Math.min(MAX_ROUTING_THREADS, cores / 2));
+        routing = new EventLoops(this, "routing", threads, budget, tls, tlsClient);
         return routing;
     }
 

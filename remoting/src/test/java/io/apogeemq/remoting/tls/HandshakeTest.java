@@ -2,6 +2,7 @@ package io.apogeemq.remoting.tls;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.CapturedLog;
@@ -43,6 +44,7 @@ class HandshakeTest {
     private final List<Socket> sockets = new ArrayList<>();
     private TlsServer tls;
     private int port;
+    private int cores = 2;
 
     @AfterEach
     void stop() throws IOException {
@@ -119,6 +121,28 @@ class HandshakeTest {
     }
 
     @Test
+    void aLargerMachineShakesSeveralHandsAtOnce() throws IOException {
+        cores = 8;
+        listen(NEVER, 100);
+        var busy = new CompletableFuture<Void>();
+        assertTrue(tls.tryExecute(busy::join));
+        try {
+            byte[] hello = JdkPeer.clientHello();
+            for (int i = 0; i < 30; i++) {
+                send(hello);
+            }
+            try (SSLSocket secure = JdkPeer.connect(port)) {
+                assertEquals(GREETING, secure.getInputStream().read());
+            }
+            for (Socket socket : sockets) {
+                assertEquals(Records.HANDSHAKE, socket.getInputStream().read());
+            }
+        } finally {
+            busy.complete(null);
+        }
+    }
+
+    @Test
     void aFloodOfHellosWithJunkDisturbsNobody() throws IOException {
         long seed = TestSeed.get();
         Random random = new Random(seed);
@@ -130,6 +154,9 @@ class HandshakeTest {
             port = echo.port();
             echo.echo(secure, new byte[1]).join();
             var connection = secure.openConnection(echo.address());
+            assertTrue(secure.hasConnectedWithin(echo.address(), NEVER));
+            assertFalse(secure.hasConnectedWithin(echo.address(), Duration.ZERO));
+            assertFalse(plain.hasConnectedWithin(echo.address(), NEVER));
 
             for (int i = 0; i < 150; i++) {
                 byte[] bytes = new byte[hello.length + 1 + random.nextInt(2000)];
@@ -173,7 +200,7 @@ class HandshakeTest {
     }
 
     private void listen(Duration timeout, int maxHandshakes) {
-        tls = new TlsServer(TlsSettings.DEFAULT, timeout, maxHandshakes);
+        tls = new TlsServer(TlsSettings.DEFAULT, timeout, maxHandshakes, cores);
         Channel listening =
                 Channels.listener(loops)
                         .childHandler(
