@@ -35,7 +35,7 @@ public final class OldestTimers {
         this.wheel = wheel;
     }
 
-    /** Physical offset below which no record is needed; 2^63-1 if none is. Reads the whole wheel. */
+    /** Physical offset below which no record is needed; 2^63-1 if none is. */
     public long firstRecord() throws IOException {
         long first = Math.max(position, wheel.firstUnit(Long.MAX_VALUE));
         if (first >= log.end()) {

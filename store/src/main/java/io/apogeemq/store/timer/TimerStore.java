@@ -349,7 +349,7 @@ public final class TimerStore implements AutoCloseable {
         return next < from ? NONE : next;
     }
 
-    /** Number of timers that wait. Reads the whole wheel. */
+    /** Number of timers that wait. */
     public long size() {
         return wheel.size() - oldest.released();
     }

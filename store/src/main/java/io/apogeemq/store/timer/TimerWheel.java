@@ -43,6 +43,9 @@ final class TimerWheel {
     private final ByteBuffer[] pages; // null: all slots are empty
     private final BitSet changed = new BitSet();
     private final int[] checksums; // of the pages as last written, 0 for an empty one
+    private final long[] firstUnits; // of the pages that are not stale
+    private final BitSet stale = new BitSet();
+    private long size;
     private int checksum; // all of them combined
 
     /** The content of one page at some moment. */
@@ -52,6 +55,7 @@ final class TimerWheel {
         this.slots = slots;
         this.pages = new ByteBuffer[slots / SLOTS_PER_PAGE];
         this.checksums = new int[pages.length];
+        this.firstUnits = new long[pages.length];
     }
 
     long fileBytes() {
@@ -94,11 +98,13 @@ final class TimerWheel {
             page.putLong(slot, second).putLong(slot + FIRST, position);
         }
         page.putLong(slot + LAST, position).putInt(slot + COUNT, count + 1);
+        size++;
     }
 
     /** Empties the slot of a second. */
     void clear(long second) {
         if (count(second) > 0) {
+            size -= count(second);
             pageToChange(second).put(slotInPage(second), new byte[SLOT_BYTES]);
         }
     }
@@ -118,13 +124,15 @@ final class TimerWheel {
 
     /** Number of units in all slots. */
     long size() {
-        long size = 0;
-        for (ByteBuffer page : pages) {
-            for (int slot = 0; page != null && slot < PAGE_BYTES; slot += SLOT_BYTES) {
-                size += page.getInt(slot + COUNT);
-            }
-        }
         return size;
+    }
+
+    private static long unitsIn(ByteBuffer page) {
+        long units = 0;
+        for (int slot = 0; slot < PAGE_BYTES; slot += SLOT_BYTES) {
+            units += page.getInt(slot + COUNT);
+        }
+        return units;
     }
 
     /** The earliest second, even if the wheel has turned more than once since. */
@@ -140,14 +148,26 @@ final class TimerWheel {
         return earliest == Long.MAX_VALUE ? NONE : earliest;
     }
 
-    /** The smallest position of a unit, {@code otherwise} if there are none. */
+    /** The smallest position of a unit, {@code otherwise} if there are none. Reads only pages that have changed. */
     long firstUnit(long otherwise) {
         long first = otherwise;
-        for (ByteBuffer page : pages) {
-            for (int slot = 0; page != null && slot < PAGE_BYTES; slot += SLOT_BYTES) {
-                if (page.getLong(slot) != 0) {
-                    first = Math.min(first, page.getLong(slot + FIRST));
+        for (int number = 0; number < pages.length; number++) {
+            if (pages[number] != null) {
+                if (stale.get(number)) {
+                    firstUnits[number] = firstUnitIn(pages[number]);
                 }
+                first = Math.min(first, firstUnits[number]);
+            }
+        }
+        stale.clear();
+        return first;
+    }
+
+    private static long firstUnitIn(ByteBuffer page) {
+        long first = Long.MAX_VALUE;
+        for (int slot = 0; slot < PAGE_BYTES; slot += SLOT_BYTES) {
+            if (page.getLong(slot) != 0) {
+                first = Math.min(first, page.getLong(slot + FIRST));
             }
         }
         return first;
@@ -171,6 +191,7 @@ final class TimerWheel {
             pages[number] = ByteBuffer.allocate(PAGE_BYTES);
         }
         changed.set(number);
+        stale.set(number);
         return pages[number];
     }
 
@@ -194,6 +215,8 @@ final class TimerWheel {
                 if (!isEmpty(content)) {
                     int number = first + at / PAGE_BYTES;
                     pages[number] = copyOf(content);
+                    stale.set(number);
+                    size += unitsIn(content);
                     setChecksum(number, checksumOf(number, content));
                 }
             }
@@ -212,6 +235,7 @@ final class TimerWheel {
             checksums[number] = 0;
         }
         checksum = 0;
+        size = 0;
         changed.clear();
     }
 
