@@ -5,7 +5,9 @@ import io.apogeemq.store.dispatch.DispatchRecord;
 import io.apogeemq.store.dispatch.LogReplay;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -112,14 +114,15 @@ final class BatchQueue extends ConsumeQueue {
     }
 
     @Override
-    void force(long from, long to, boolean hasNewNames) throws IOException {
+    void force(long from, long to, boolean hasNewNames, Set<Path> forcedParents)
+            throws IOException {
         long end = endUnit;
         long begin = Math.max(firstUnit, forcedUnit - 1); // the file before may have been truncated
         QueueFiles files = units.files();
         files.force(directory(), begin, end);
         if (end > begin
                 && (forcedUnit <= firstUnit || files.fileOf(begin) < files.fileOf(end - 1))) {
-            files.forceNames(directory());
+            files.forceNames(directory(), forcedParents);
         }
         forcedUnit = end;
     }

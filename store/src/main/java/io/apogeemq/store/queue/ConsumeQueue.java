@@ -6,6 +6,7 @@ import io.apogeemq.store.dispatch.DispatchRecord;
 import io.apogeemq.store.dispatch.RecordRun;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -540,7 +541,7 @@ public sealed class ConsumeQueue permits BatchQueue {
      * Writes and flushes all entries added before, and the names of their files. The next entry
      * makes the queue dirty again. Runs on the checkpoint thread while no files are deleted.
      */
-    void forceOut() throws IOException {
+    void forceOut(Set<Path> forcedParents) throws IOException {
         lock.lock();
         try {
             if (deleted) {
@@ -564,7 +565,7 @@ public sealed class ConsumeQueue permits BatchQueue {
         } finally {
             lock.unlock();
         }
-        force(from, to, hasNewNames);
+        force(from, to, hasNewNames, forcedParents);
         lock.lock();
         try {
             forcedOffset = Math.max(forcedOffset, to);
@@ -574,10 +575,11 @@ public sealed class ConsumeQueue permits BatchQueue {
         }
     }
 
-    void force(long from, long to, boolean hasNewNames) throws IOException {
+    void force(long from, long to, boolean hasNewNames, Set<Path> forcedParents)
+            throws IOException {
         files.force(directory, from, to);
         if (hasNewNames) {
-            files.forceNames(directory);
+            files.forceNames(directory, forcedParents);
         }
     }
 

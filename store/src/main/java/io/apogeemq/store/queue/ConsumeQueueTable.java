@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,10 +45,15 @@ public final class ConsumeQueueTable implements DerivedStore {
     /** Further ones are only logged, until these are taken. */
     private static final int MAX_DISPLACED = 1000;
 
-    /** Queues wait for at most this many checkpoints, which is a minute by default. */
+    /** A few queues wait for at most this many checkpoints, which is a minute by default. */
     private static final int ROUNDS_PER_FORCE = 12;
 
-    /** So many queues are written before the first is flushed: they share the work on the file system's journal. */
+    /** Many wait longer, so that light traffic costs about so many flushes for each checkpoint. */
+    private static final int FORCES_PER_ROUND = 5;
+
+    private static final int MOST_ROUNDS_PER_FORCE = 60 * ROUNDS_PER_FORCE;
+
+    /** So many queues are written before the first is flushed: they share the flushes of folders and of the file system's journal. */
     private static final int GROUP = 32;
 
     /** The checkpoint and a stop wait for the end of a round. */
@@ -628,7 +634,7 @@ public final class ConsumeQueueTable implements DerivedStore {
         long onDiskBelow = onDiskBelow(dispatchedBelow);
         if (isIdle
                 || dispatchedBelow - onDiskBelow >= config.unforcedLogBytes()
-                || ++roundsSinceDue >= ROUNDS_PER_FORCE) {
+                || ++roundsSinceDue >= roundsPerForce()) {
             roundsSinceDue = 0;
             dueBelow = dispatchedBelow;
         } else if (onDiskBelow >= dueBelow) {
@@ -641,6 +647,11 @@ public final class ConsumeQueueTable implements DerivedStore {
                         isIdle ? config.idleForceNanos() : config.busyForceNanos());
         isBehind = isBehind && onDiskBelow < dueBelow; // busy queues are dirty again at once
         return onDiskBelow;
+    }
+
+    private int roundsPerForce() {
+        return Math.min(
+                MOST_ROUNDS_PER_FORCE, Math.max(ROUNDS_PER_FORCE, dirty.size() / FORCES_PER_ROUND));
     }
 
     @Override
@@ -677,13 +688,15 @@ public final class ConsumeQueueTable implements DerivedStore {
         long start = clock.nanoTime();
         int waiting = dirty.size();
         List<ConsumeQueue> forced = new ArrayList<>();
+        Set<Path> forcedParents = new HashSet<>();
         boolean hasTime = true;
         while (forced.size() < waiting && hasTime && !queueFiles.hasForceFailed()) {
             if (forced.size() % GROUP == 0) {
                 writeOldest();
+                forcedParents.clear();
             }
             DirtyQueues.Listed oldest = dirty.poll().orElseThrow();
-            forceOut(oldest);
+            forceOut(oldest, forcedParents);
             forced.add(oldest.queue());
             hasTime =
                     clock.nanoTime() - start
@@ -708,11 +721,11 @@ public final class ConsumeQueueTable implements DerivedStore {
         }
     }
 
-    private void forceOut(DirtyQueues.Listed oldest) throws IOException {
+    private void forceOut(DirtyQueues.Listed oldest, Set<Path> forcedParents) throws IOException {
         boolean done = false;
         removal.lock();
         try {
-            oldest.queue().forceOut();
+            oldest.queue().forceOut(forcedParents);
             done = true;
         } finally {
             removal.unlock();

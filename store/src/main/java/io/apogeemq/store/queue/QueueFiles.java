@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -154,13 +155,20 @@ final class QueueFiles implements AutoCloseable {
         }
     }
 
-    /** Flushes the directories of a queue, so that the names of its files are durable. */
-    void forceNames(Path directory) throws IOException {
+    /**
+     * Flushes the directories of a queue, so that the names of its files are durable.
+     *
+     * @param forcedParents those that were flushed since this queue's directory was made; it adds its own
+     */
+    void forceNames(Path directory, Set<Path> forcedParents) throws IOException {
         Path ofTopic = directory.getParent();
         try {
             files.forceDirectory(directory);
-            files.forceDirectory(ofTopic);
-            files.forceDirectory(ofTopic.getParent());
+            for (Path parent : List.of(ofTopic, ofTopic.getParent())) {
+                if (forcedParents.add(parent)) {
+                    files.forceDirectory(parent);
+                }
+            }
         } catch (IOException e) {
             forceFailed.set(true);
             throw e;

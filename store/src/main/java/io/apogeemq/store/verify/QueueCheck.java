@@ -25,12 +25,18 @@ import java.util.Set;
  * Compares every ConsumeQueue with the log in two passes: first each record with its entry, then
  * the entries without a record.
  *
- * <p>Memory: a small object per queue, and a cache of entries for recently used queues.
+ * <p>Memory: a small object per queue, and up to 8 MiB of entries for recently used queues.
  */
 final class QueueCheck implements DerivedCheck {
 
-    private static final int WINDOWS = 1024;
+    private static final int WINDOWS = 16_384;
+    private static final int LARGE_WINDOWS = 512;
     private static final int WINDOW_ENTRIES = 64;
+    private static final int SMALL_WINDOW_ENTRIES = 16;
+
+    /** With many queues, most reads open a file. That costs as much as verifying so many bytes of the log. */
+    private static final int OPEN_BYTES = 4096;
+
     private static final int SWEEP_ENTRIES = 2048;
     private static final int MAX_RANGES = 100_000;
 
@@ -41,6 +47,7 @@ final class QueueCheck implements DerivedCheck {
     private final StoreLayout layout;
     private final Findings findings;
     private final LogPeek log;
+    private final ReadMeter meter;
     private final ExtensionFiles extensions;
     private final Map<String, Map<Integer, QueueTally>> tallies = new HashMap<>();
     private final Map<QueueTally, EntryWindow> windows = new LinkedHashMap<>(64, 0.75f, true);
@@ -69,6 +76,7 @@ final class QueueCheck implements DerivedCheck {
         this.layout = layout;
         this.findings = findings;
         this.log = log;
+        this.meter = meter;
         this.extensions = new ExtensionFiles(files, layout.rootDir(), meter);
     }
 
@@ -173,12 +181,19 @@ final class QueueCheck implements DerivedCheck {
                 oldest.remove();
                 window.begin(0);
             } else {
-                window = new EntryWindow(WINDOW_ENTRIES);
+                window =
+                        new EntryWindow(
+                                windows.size() < LARGE_WINDOWS
+                                        ? WINDOW_ENTRIES
+                                        : SMALL_WINDOW_ENTRIES);
             }
             windows.put(tally, window);
         }
         if (!window.holds(queueOffset)) {
             view.read(queueOffset, window);
+            if (windows.size() > LARGE_WINDOWS) {
+                meter.read(OPEN_BYTES);
+            }
         }
         return window;
     }

@@ -53,6 +53,55 @@ class CheckpointCostTest {
     }
 
     @Test
+    void newQueuesShareTheFlushesOfTheirFolders() throws IOException {
+        try (OldStore old = new OldStore(Kind.PLAIN, 96)) {
+            old.disk.meter().start();
+            old.send(96, 0, 96);
+            old.rest();
+
+            long flushes = old.disk.meter().count(Work.FOLDER_FLUSHES, old.queueFolder());
+            assertEquals(96 + 2 * 3, flushes);
+            old.cutPower(1);
+            old.start();
+            assertEquals(0, old.store.recordsScannedAtOpen());
+            old.assertHasEveryMessage();
+        }
+    }
+
+    @Test
+    void lightTrafficOverManyQueuesCostsAboutOneFlushASecond() throws IOException {
+        try (OldStore old = new OldStore(Kind.PLAIN, 200, 32 << 20)) {
+            old.disk.meter().start();
+            for (int round = 0; round < 50; round++) {
+                old.send(50, round % 4 * 50, round % 4 * 50 + 50);
+                old.checkpoint();
+            }
+
+            assertEquals(200, old.disk.meter().count(Work.FLUSHES, old.queueFolder()));
+            old.cutPower(1);
+            old.start();
+            old.assertHasEveryMessage();
+        }
+    }
+
+    @Test
+    void aScrubOfManyQueuesOpensNoFileForEachRecord() throws IOException {
+        try (OldStore old = new OldStore(Kind.PLAIN, 1500, 8 << 20)) {
+            old.send(8 * 1500, 0, 1500);
+            old.rest();
+            old.disk.meter().start();
+
+            old.store.scrub().verifyNow(Long.MAX_VALUE);
+            old.rest();
+
+            assertTrue(old.store.scrub().status().isComplete());
+            assertEquals(0, old.store.scrub().status().damages());
+            long opens = old.disk.meter().count(Work.OPENS, old.queueFolder());
+            assertTrue(opens <= 1500, "opens: " + opens);
+        }
+    }
+
+    @Test
     void retentionReadsOnlyTheFrontOfAQueueThatLosesMessages() throws IOException {
         try (OldStore old = new OldStore(Kind.PLAIN, 3)) {
             old.send(5, 0, 1);

@@ -25,6 +25,7 @@ public final class DiskMeter {
         BYTES_WRITTEN,
         OPENS,
         FLUSHES,
+        FOLDER_FLUSHES,
         /** Pages that an ordinary read has not found in the cache. */
         PAGES_MISSED,
         /** Files whose map was used, once for each thread. */

@@ -39,19 +39,24 @@ final class OldStore implements AutoCloseable {
     SimulatedDisk disk = new SimulatedDisk(-1); // no power cut has this seed, which names the boot
     MessageStore store;
 
-    private final StoreConfig config =
-            StoreConfig.at(CrashScenario.ROOT)
-                    .sizes(LOG_FILE_BYTES, ENTRIES_PER_FILE * 20, 4096)
-                    .preallocateBytes(4096)
-                    .index(new IndexConfig(false, 8, 40))
-                    .retention(SimulatedDisk.WITHOUT_RESERVE)
-                    .build();
+    private final StoreConfig config;
     private final SplittableRandom random = new SplittableRandom(1);
     private final Map<Integer, List<Sent>> sent = new LinkedHashMap<>();
     private final Kind kind;
     private ManualLoops loops;
 
     OldStore(Kind kind, int queues) throws IOException {
+        this(kind, queues, LOG_FILE_BYTES);
+    }
+
+    OldStore(Kind kind, int queues, int logFileBytes) throws IOException {
+        this.config =
+                StoreConfig.at(CrashScenario.ROOT)
+                        .sizes(logFileBytes, ENTRIES_PER_FILE * 20, 4096)
+                        .preallocateBytes(4096)
+                        .index(new IndexConfig(false, 8, 40))
+                        .retention(SimulatedDisk.WITHOUT_RESERVE)
+                        .build();
         this.kind = kind;
         disk.stopWritingBack();
         for (int id = 0;

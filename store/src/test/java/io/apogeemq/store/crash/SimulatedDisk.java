@@ -484,6 +484,7 @@ public final class SimulatedDisk implements StoreFiles {
             found.writeBack(random);
             throw new PowerCut();
         }
+        meter.add(DiskMeter.Work.FOLDER_FLUSHES, directory, 1);
         if (!lostDirectoryForces.test(directory)) {
             found.force();
         }

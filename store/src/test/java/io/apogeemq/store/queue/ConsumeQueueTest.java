@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
@@ -120,7 +121,7 @@ class ConsumeQueueTest {
             assertEquals(10, dirty.poll().orElseThrow().physicalOffset());
             assertTrue(dirty.poll().isEmpty());
 
-            queue.forceOut();
+            queue.forceOut(new HashSet<>());
             queue.releaseTailIfIdle();
 
             queue.read(0, 2, entries);
