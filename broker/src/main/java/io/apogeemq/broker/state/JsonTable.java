@@ -32,6 +32,7 @@ public final class JsonTable<T> {
     private final AtomicFile file;
     private final Function<JsonObject, T> read;
     private boolean wasNewest;
+    private volatile int bytes;
 
     /**
      * @param files file operations of the store, which has a reserve for a full disk
@@ -94,7 +95,9 @@ public final class JsonTable<T> {
      */
     public void write(JsonBody table) {
         try {
-            file.replace(table.toJson());
+            byte[] content = table.toJson();
+            file.replace(content);
+            bytes = content.length;
         } catch (IOException e) {
             throw new MqException(
                     ErrorCategory.FAULT,
@@ -103,9 +106,15 @@ public final class JsonTable<T> {
         }
     }
 
+    /** The size of the version that was last read or written. Any thread may ask. */
+    int bytes() {
+        return bytes;
+    }
+
     private boolean parse(byte[] content, AtomicReference<T> table) {
         try {
             table.set(read.apply(WireJson.file(content)));
+            bytes = content.length;
             return true;
         } catch (RuntimeException e) {
             log.warn("damaged version of a file file={} problem={}", file.path(), e.toString());

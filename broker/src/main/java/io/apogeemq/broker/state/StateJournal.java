@@ -429,7 +429,7 @@ public final class StateJournal {
 
     /** The same, but large tables wait until that is worth its cost. */
     void saveDue() {
-        save(file -> file.isChanged() && file.isWorthWriting());
+        save(TableFile::endRound);
     }
 
     /** Whether {@link #saveAll} would spare a start more than a few records. */
@@ -437,9 +437,9 @@ public final class StateJournal {
         return read(() -> files.stream().anyMatch(TableFile::hasLongReplay));
     }
 
-    /** Also moves the stamps of unchanged tables, so that a start has nothing to replay. */
+    /** Also moves the stamps of unchanged tables, so that a start has little to replay. */
     void saveAll() {
-        save(file -> (file.isChanged() || file.isStampBehind()) && file.isWorthWriting());
+        save(file -> file.endRound() || file.isWorthStamping());
     }
 
     private void save(Predicate<TableFile> isDue) {

@@ -27,6 +27,12 @@ final class TableFile {
 
     private static final long SHORT_REPLAY_ROWS = 20L * ROWS_PER_CHANGE;
 
+    private static final int SMALL_FILE_BYTES = 64 << 10;
+    private static final int BYTES_PER_ROW = 16;
+
+    /** A larger file gets its changes after so many rounds, which is a minute by default. */
+    private static final int MOST_ROUNDS = 12;
+
     /** The content at one moment; a later one has a higher revision or stamp. */
     record Snapshot(Consumer<JsonOut> members, long stamp, long revision, boolean isUnused)
             implements JsonBody {
@@ -47,6 +53,7 @@ final class TableFile {
     private long revision;
     private long localRevision; // of the last change that no replay brings back
     private long replayCost; // of the journal behind the file, in rows
+    private int roundsWaited;
     private long firstUnsaved = NONE; // physical offset
     private volatile boolean isAbsent; // an unused table has no file; written under writeLock
     private volatile long savedRevision; // written under writeLock
@@ -170,18 +177,34 @@ final class TableFile {
     }
 
     /** See {@link StateTable#rows}. */
-    boolean isWorthWriting() {
+    private boolean isWorthWriting() {
         return isAbsent
                 || savedRevision < localRevision
                 || table.rows() - SMALL_TABLE_ROWS <= replayCost;
     }
 
+    private boolean isCheaperThanReplay() {
+        return file.bytes() - SMALL_FILE_BYTES <= replayCost * BYTES_PER_ROW;
+    }
+
+    /** Counts a periodic round; returns whether it should write the changes. */
+    boolean endRound() {
+        return isChanged()
+                && isWorthWriting()
+                && (++roundsWaited >= MOST_ROUNDS || isCheaperThanReplay());
+    }
+
+    boolean isWorthStamping() {
+        return isStampBehind() && isWorthWriting() && isCheaperThanReplay();
+    }
+
     boolean hasLongReplay() {
-        return replayCost > SHORT_REPLAY_ROWS && isStampBehind() && isWorthWriting();
+        return replayCost > SHORT_REPLAY_ROWS && isWorthStamping();
     }
 
     void written() {
         replayCost = 0;
+        roundsWaited = 0;
     }
 
     boolean isChanged() {

@@ -6,6 +6,7 @@ import io.apogeemq.common.Live;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,36 @@ class LargeTableTest {
         }
     }
 
+    @Test
+    void aLargeFileIsWrittenOnceInTwelveRoundsWhileFewRowsChange() {
+        try (var fixture = new JournalFixture(folder)) {
+            Large table = fixture.restart().open(new Large(0, 1 << 20));
+
+            for (int round = 0; round < 30; round++) {
+                fixture.latest().change(() -> List.of(StateEntry.removal("large", "row")));
+                fixture.latest().saveDue();
+            }
+
+            assertEquals(1 + 2, table.snapshots);
+            assertEquals(6, fixture.restart().open(new Large()).applied);
+        }
+    }
+
+    @Test
+    void anUnchangedLargeFileIsWrittenOnlyToSpareALongReplay() {
+        try (var fixture = new JournalFixture(folder)) {
+            fixture.restart().open(new Large(0, 256 << 10));
+            Large table = fixture.restart().open(new Large(0, 256 << 10));
+
+            for (int round = 0; round < 200; round++) {
+                fixture.latest().change(() -> List.of(StateEntry.removal("other", "row")));
+                fixture.latest().saveAll();
+            }
+
+            assertEquals(1, table.snapshots);
+        }
+    }
+
     private static int replayedAfter(int records, JournalFixture fixture) {
         for (int i = 0; i < records; i++) {
             fixture.latest().change(() -> List.of(StateEntry.removal("large", "row")));
@@ -34,15 +65,24 @@ class LargeTableTest {
     }
 
     private static final class Large extends StateTable {
+        private final int rows;
+        private final int bytes;
         int applied;
+        int snapshots;
 
         Large() {
+            this(30_000, 0);
+        }
+
+        Large(int rows, int bytes) {
             super("large", "large.json");
+            this.rows = rows;
+            this.bytes = bytes;
         }
 
         @Override
         public long rows() {
-            return 30_000;
+            return rows;
         }
 
         @Override
@@ -52,7 +92,8 @@ class LargeTableTest {
 
         @Override
         public Consumer<JsonOut> snapshot() {
-            return out -> {};
+            snapshots++;
+            return out -> out.strings("rows", Collections.nCopies(bytes / 100, "x".repeat(97)));
         }
 
         @Override
