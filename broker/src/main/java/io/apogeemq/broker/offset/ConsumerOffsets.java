@@ -381,8 +381,14 @@ public final class ConsumerOffsets implements CommittedOffsets {
             return false;
         }
         changed = false;
-        version = version.next(0, nowMillis);
+        nextVersion(nowMillis);
         return true;
+    }
+
+    /** Call under the lock of the journal. */
+    void nextVersion(long nowMillis) {
+        DataVersion before = version;
+        version = before.next(0, nowMillis);
     }
 
     /** Marks the table as changed. */

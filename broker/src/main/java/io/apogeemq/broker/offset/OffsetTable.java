@@ -208,7 +208,7 @@ public final class OffsetTable extends StateTable {
         if (!removed.isEmpty()) {
             offsets.removeTopics(removed);
         }
-        offsets.noteChange();
+        offsets.nextVersion(clock.millis()); // no commit has come, so no search for one is due
     }
 
     @Override
