@@ -216,17 +216,26 @@ public final class JsonOut {
 
     private void quote(String value) {
         text.append('"');
-        for (int i = 0; i < value.length(); i++) {
+        int plain = 0;
+        while (plain < value.length() && isPlain(value.charAt(plain))) {
+            plain++;
+        }
+        text.append(value.substring(0, plain)); // usually all of it, which is one copy
+        for (int i = plain; i < value.length(); i++) {
             char c = value.charAt(i);
             if (c == '"' || c == '\\') {
                 text.append('\\').append(c);
-            } else if (c >= ' ' && c < 0x7F) {
+            } else if (isPlain(c)) {
                 text.append(c);
             } else {
                 escape(c);
             }
         }
         text.append('"');
+    }
+
+    private static boolean isPlain(char c) {
+        return c >= ' ' && c < 0x7F && c != '"' && c != '\\';
     }
 
     private void escape(char c) {
