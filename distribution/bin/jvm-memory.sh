@@ -31,9 +31,10 @@ direct_for() {
     memory_within $((wanted < 256 ? 256 : wanted)) "$2" 2>/dev/null
 }
 
-# collector_for HEAP_MIB CORES: G1 keeps the pauses of a large heap short, but needs cores of its own.
+# collector_for PROGRAM HEAP_MIB CORES: G1 keeps pauses short, but costs more. A node always needs it, because one
+# full collection of the serial collector can last long enough for an election.
 collector_for() {
-    if [ "$1" -ge 2048 ] && [ "${2:-1}" -ge 4 ]; then echo UseG1GC; else echo UseSerialGC; fi
+    if [ "$1" = node ] || { [ "$2" -ge 2048 ] && [ "${3:-1}" -ge 4 ]; }; then echo UseG1GC; else echo UseSerialGC; fi
 }
 
 # initial_heap_option AVAILABLE_MIB COLLECTOR: the JVM would begin with a sixty-fourth, and an idle server would
@@ -41,7 +42,7 @@ collector_for() {
 initial_heap_option() {
     case $(given_options) in
         *-Xm[snx]* | *HeapSize=* | *NewSize=* | *-XX:MaxRAM* | *-XX:InitialRAM*) ;;
-        *) if [ "$2" = UseG1GC ]; then echo -Xms128m; elif [ $(($1 / 64)) -gt 256 ]; then echo -Xms256m; fi ;;
+        *) if [ "$2" = UseG1GC ] && [ "$1" -ge 1024 ]; then echo -Xms128m; elif [ $(($1 / 64)) -gt 256 ]; then echo -Xms256m; fi ;;
     esac
 }
 

@@ -150,7 +150,7 @@ run_sized() {
     available=$(jvm_memory)
     heap=$(heap_for "$available")
     chosen_heap=$(heap_mebibytes "$heap" "$available")
-    collector=$(collector_for "$chosen_heap" "$(given_value -XX:ActiveProcessorCount || available_cores)")
+    collector=$(collector_for "$1" "$chosen_heap" "$(given_value -XX:ActiveProcessorCount || available_cores)")
     initial_heap=$(initial_heap_option "$available" "$collector")
     set +f
     program=$1

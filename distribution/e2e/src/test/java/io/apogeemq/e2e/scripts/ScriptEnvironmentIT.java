@@ -126,11 +126,25 @@ class ScriptEnvironmentIT {
         "6144, 2, -XX:MaxDirectMemorySize=1g, -Xmx768m -XX:+UseSerialGC"
     })
     void aBrokerIsSizedByItsMachine(int mebibytes, int cores, String given, String added) {
+        assertSized("broker", mebibytes, cores, given, added);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "256, 1, '', -Xmx64m -XX:MaxDirectMemorySize=64m -XX:+UseG1GC",
+        "6144, 2, '', -Xmx768m -XX:MaxDirectMemorySize=768m -Xms128m -XX:+UseG1GC",
+        "6144, 2, -Xmx1g -XX:+UseSerialGC, -XX:MaxDirectMemorySize=1024m -XX:+UseSerialGC"
+    })
+    void aNodeGetsShortPausesOnAnyMachine(int mebibytes, int cores, String given, String added) {
+        assertSized("node", mebibytes, cores, given, added);
+    }
+
+    private void assertSized(String program, int mebibytes, int cores, String given, String added) {
         String options =
                 onMachine(
                         mebibytes,
                         cores,
-                        "JAVA_TOOL_OPTIONS='" + given + "'; run_sized broker Main");
+                        "JAVA_TOOL_OPTIONS='" + given + "'; run_sized " + program + " Main");
 
         assertEquals(
                 added,
