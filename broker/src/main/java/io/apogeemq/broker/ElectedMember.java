@@ -27,6 +27,7 @@ import io.apogeemq.store.flush.FlushConfig;
 import io.apogeemq.store.retention.DiskRoom;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -62,7 +63,10 @@ final class ElectedMember implements RoleKeeper.Broker {
         FailoverConfig failover = config.failover().orElseThrow();
         FlushConfig flush = config.store().flush();
         this.isSyncFlush = flush.isSync();
-        this.flushLimit = isSyncFlush ? SYNC_FLUSH_STALL : OTHER_STALL.plus(flush.interval());
+        this.flushLimit =
+                isSyncFlush
+                        ? Collections.max(List.of(SYNC_FLUSH_STALL, failover.silenceLimit()))
+                        : OTHER_STALL.plus(flush.interval());
         this.writeStall = new WriteStall(machine);
         this.flushing = new Stall(machine.clock());
         this.changing = new Stall(machine.clock());

@@ -76,7 +76,8 @@ public final class ReplicationKeys {
             ConfigKey.duration("controllerHeartBeatTimeoutMills", TimeUnit.MILLISECONDS)
                     .defaultsTo(1_500)
                     .range(500, 60_000)
-                    .means("a master that was silent for so long is replaced")
+                    .means(
+                            "a master that was silent for so long is replaced; raise it to ride out longer pauses")
                     .build();
     public static final ConfigKey BROKER_ELECTION_PRIORITY =
             ConfigKey.integer("brokerElectionPriority")

@@ -6,10 +6,14 @@ import java.time.Duration;
 /** Notices work that makes no progress, as on a disk that hangs. Threads: confined to one. */
 public final class Stall {
 
+    /** It takes several looks to see a long stall, so a pause of the whole process is none. */
+    private static final long MAX_STEP_NANOS = Duration.ofMillis(1200).toNanos();
+
     private final Clock clock;
     private boolean wasPending;
     private long progress;
-    private long sinceNanos;
+    private long lookedNanos;
+    private long stalledNanos;
 
     public Stall(Clock clock) {
 
@@ -20,10 +24,13 @@ public final class Stall {
     public Duration lasts(boolean isPending, long progressNow) {
         long now = clock.nanoTime();
         if (!isPending || !wasPending || progressNow != progress) {
-            sinceNanos = now;
+            stalledNanos = 0;
+        } else {
+            stalledNanos += Math.min(now - lookedNanos, MAX_STEP_NANOS);
         }
+        lookedNanos = now;
         wasPending = isPending;
         progress = progressNow;
-        return Duration.ofNanos(now - sinceNanos);
+        return Duration.ofNanos(stalledNanos);
     }
 }

@@ -13,14 +13,12 @@ import java.util.List;
  * <p>Threads: confined to {@code heartbeat}.
  */
 public final class WriteStall {
-    /** It takes several looks to see a long stall, so a pause of the whole process is none. */
-    private static final Duration MAX_STEP = Duration.ofMillis(1200);
 
     private final Machine machine;
     private final Stall writing;
     private final Stall flushing;
+
     private Duration ofFlush = Duration.ZERO;
-    private Duration last = Duration.ZERO;
 
     public WriteStall(Machine machine) {
         this.machine = machine;
@@ -34,10 +32,6 @@ public final class WriteStall {
         Duration ofWrite = writing.lasts(store.replicaLog().appendedOffset() > at.max(), at.max());
         boolean flushCounts = at.flushed() < at.max() && (isFlushAwaited || !ofFlush.isZero());
         ofFlush = flushing.lasts(flushCounts, store.flushBacklog().forcedOffset());
-        Duration longest =
-                Collections.max(
-                        List.of(ofWrite, ofFlush, Duration.ofNanos(machine.ioStallNanos())));
-        last = Collections.min(List.of(longest, last.plus(MAX_STEP)));
-        return last;
+        return Collections.max(List.of(ofWrite, ofFlush, Duration.ofNanos(machine.ioStallNanos())));
     }
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.apogeemq.common.budget.Charge;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * The connected producers by group.
@@ -126,11 +128,17 @@ public final class ProducerGroups {
             connectionClosed(client.connection());
             return;
         }
-        log.info(
-                "producer joined group={} clientId={} peer={}",
-                group,
-                client.clientId(),
-                client.connection().remoteAddress());
+        logOf(group)
+                .log(
+                        "producer joined group={} clientId={} peer={}",
+                        group,
+                        client.clientId(),
+                        client.connection().remoteAddress());
+    }
+
+    /** Every client is in the inner group, so its lines say nothing, and a hand-over would bring thousands. */
+    private static LoggingEventBuilder logOf(String group) {
+        return group.equals(GroupName.CLIENT_INNER_PRODUCER) ? log.atDebug() : log.atInfo();
     }
 
     private void connect(ClientIdentity client) {
@@ -197,12 +205,13 @@ public final class ProducerGroups {
                     if (gone != null) {
                         gone.release();
                         memberships.remove(connection, group);
-                        log.info(
-                                "producer removed group={} clientId={} peer={} reason={}",
-                                group,
-                                gone.clientId(),
-                                connection.remoteAddress(),
-                                reason);
+                        logOf(group)
+                                .log(
+                                        "producer removed group={} clientId={} peer={} reason={}",
+                                        group,
+                                        gone.clientId(),
+                                        connection.remoteAddress(),
+                                        reason);
                     }
                     return members.isEmpty() ? null : members;
                 });

@@ -182,7 +182,7 @@ public final class CatchUp {
     private void receive(MasterLink link, LogReceiver receiver, long logEnd) throws IOException {
         Loop.Turn closeIfSilent =
                 () -> {
-                    if (receiver.isSilent()) {
+                    if (receiver.isSilent(ReplicationConfig.SILENCE)) {
                         link.close();
                     }
                     return RETRY.toNanos();

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,7 @@ public final class Follower implements AutoCloseable {
     private final Site site;
     private final Optional<CommandHeader> standbySite;
     private final SharedLogMarker shared;
+    private final Supplier<Duration> silenceLimit;
     private final Clock clock;
     private final Machine machine;
     private final LastChange lastChange;
@@ -106,6 +108,7 @@ public final class Follower implements AutoCloseable {
         this.master = master;
         this.changes = changes;
         this.shared = new SharedLogMarker(identity, store);
+        this.silenceLimit = () -> ReplicationConfig.silenceOf(host.live().values());
         this.machine = host.machine();
         this.clock = machine.clock();
         this.lastChange = new LastChange(clock, "became a slave");
@@ -169,7 +172,7 @@ public final class Follower implements AutoCloseable {
         } catch (IOException | RuntimeException e) { // also a store that takes nothing more
             problem(
                     "the connection to the master ended: "
-                            + (stream.isSilent() ? "it is silent" : reason(e)),
+                            + (stream.isSilent(silenceLimit.get()) ? "it is silent" : reason(e)),
                     state.master());
             if (epochs.isEmpty() && !site.isStandby()) {
                 // The last messages may be acknowledged, and no elected master will say so.
@@ -384,7 +387,8 @@ public final class Follower implements AutoCloseable {
     /** Drops a connection without any sign of life. Returns the nanoseconds until that can happen. */
     long closeIfSilent() {
         LogReceiver connected = stream;
-        long left = connected == null ? Long.MAX_VALUE : connected.nanosUntilSilent();
+        long left =
+                connected == null ? Long.MAX_VALUE : connected.nanosUntilSilent(silenceLimit.get());
         if (left < 0) {
             link.close();
         }

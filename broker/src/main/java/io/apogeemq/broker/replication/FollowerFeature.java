@@ -82,7 +82,7 @@ public final class FollowerFeature {
                             takeSettings);
             slave = Optional.of(new Slave(follower, copies));
             delayOffsets = copies::delayOffsets;
-            host.whenDue("master-expiry", follower::closeIfSilent);
+            host.whenDue("master-expiry", new PeerDeadlines(host.clock(), follower::closeIfSilent));
             host.onStop("following", () -> stop(follower, copies));
         }
 

@@ -189,7 +189,7 @@ final class InSyncSet implements Replicas, Slaves {
         grant(leadership.others());
     }
 
-    /** The other members can connect from now on, and have the silence limit to do so. */
+    /** The other members can connect from now on, and have the shortest silence limit to do so. */
     void open() {
         update(() -> held.forEach(id -> lost.put(id, new Lost("", clock.nanoTime()))));
     }
@@ -256,7 +256,13 @@ final class InSyncSet implements Replicas, Slaves {
 
     /** Notes who is late. To be called at {@link SlowSlaves#CHECK_INTERVAL} while the log grows. */
     void checkSpeed() {
-        update(() -> slow.check(store.offsets().max(), neededSlaves(), config.maxLag()));
+        update(
+                () ->
+                        slow.check(
+                                store.offsets().max(),
+                                neededSlaves(),
+                                config.maxLag(),
+                                config.silence()));
         dropSlow();
     }
 
@@ -455,6 +461,11 @@ final class InSyncSet implements Replicas, Slaves {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** For how long a connected slave may say nothing. */
+    Duration silence() {
+        return config.silence();
     }
 
     List<Replica> replicas() {

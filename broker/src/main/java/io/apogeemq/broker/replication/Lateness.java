@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +26,7 @@ final class Lateness {
     private static final int LONG_SPELLS = 2;
     private static final int RARE_SPELLS = 4;
     private static final int RARE_CHECKS = 3;
-    private static final int LONG_CHECKS = 5;
+    static final int LONG_CHECKS = 5;
     static final int UNBROKEN_CHECKS = 20;
 
     /** Two slaves that are equally late seldom differ by this factor. */
@@ -38,6 +40,7 @@ final class Lateness {
 
     private final Deque<Check> late = new ArrayDeque<>();
     private int spell; // the length of the present one; 0: on time
+    private Set<Check> excused = Set.of();
 
     /** @param isAtFault whether this check counts against it when it is compared with another */
     void note(long now, boolean isLate, boolean isAtFault) {
@@ -47,6 +50,16 @@ final class Lateness {
         }
         while (!late.isEmpty() && now - late.element().nanos() > MEMORY_NANOS) {
             late.remove();
+        }
+    }
+
+    /** The present spell was a pause, and no fault. Only the latest is excused, so pauses that recur still count. */
+    void excuseSpell() {
+        if (isLate()) {
+            excused =
+                    late.stream()
+                            .skip(Math.max(0, late.size() - spell))
+                            .collect(Collectors.toSet());
         }
     }
 
@@ -87,7 +100,7 @@ final class Lateness {
     }
 
     private long faultsSince(long nanos) {
-        return since(nanos).filter(Check::isAtFault).count();
+        return since(nanos).filter(it -> it.isAtFault() && !excused.contains(it)).count();
     }
 
     long countSince(long nanos) {

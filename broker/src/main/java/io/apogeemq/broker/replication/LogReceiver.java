@@ -258,12 +258,12 @@ final class LogReceiver {
     }
 
     /** Whether the master has shown no sign of life for too long. */
-    boolean isSilent() {
-        return nanosUntilSilent() < 0;
+    boolean isSilent(Duration ofMembers) {
+        return nanosUntilSilent(ofMembers) < 0;
     }
 
-    long nanosUntilSilent() {
-        Duration limit = isMasterOurs ? ReplicationConfig.SILENCE : ReplicationConfig.PEER_SILENCE;
+    long nanosUntilSilent(Duration ofMembers) {
+        Duration limit = isMasterOurs ? ofMembers : ReplicationConfig.PEER_SILENCE;
         return (isStandby ? ReplicationConfig.STANDBY_SILENCE : limit).toNanos() - silenceNanos();
     }
 

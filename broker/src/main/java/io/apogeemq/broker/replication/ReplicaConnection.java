@@ -445,7 +445,7 @@ final class ReplicaConnection implements AutoCloseable {
         // A slave of RocketMQ 4.x says nothing until its first heartbeat is due.
         Duration usual =
                 isOurs || (replica == null && wasHeard)
-                        ? ReplicationConfig.SILENCE
+                        ? replicas.silence()
                         : ReplicationConfig.PEER_SILENCE;
         long silence = clock.nanoTime() - lastHeardNanos;
         long left =

@@ -73,6 +73,7 @@ public final class Replication implements AutoCloseable {
     private final Supplier<List<String>> slaves;
     private final Set<ReplicaConnection> connections = new CopyOnWriteArraySet<>();
     private final Loop acceptor;
+    private final PeerDeadlines deadlines;
     private final Runnable expireNow;
     private volatile boolean isQuiet; // no check is planned for a log that grows
     private long checkedEnd; // of the log; confined to the scheduler
@@ -111,7 +112,8 @@ public final class Replication implements AutoCloseable {
         this.site = site;
         this.standbys = new Standbys(site, leadership, store, machine.clock());
         this.acceptor = host.loop(TASK, this::accept, "slaves can no longer connect");
-        this.expireNow = host.whenDue("replica-expiry", this::expire);
+        this.deadlines = new PeerDeadlines(machine.clock(), this::expire);
+        this.expireNow = host.whenDue("replica-expiry", this::check);
     }
 
     /** Takes settings that have changed at run time, in the same role. */
@@ -233,7 +235,7 @@ public final class Replication implements AutoCloseable {
         }
     }
 
-    /** Drops replicas that are silent or too far behind. Returns the nanoseconds until the next check. */
+    /** Drops replicas that are silent or too far behind. Returns the nanoseconds until one can be silent. */
     private long expire() {
         long wait = Long.MAX_VALUE;
         for (ReplicaConnection connection : connections) {
@@ -243,6 +245,12 @@ public final class Replication implements AutoCloseable {
         if (isBusy) {
             inSync.expire();
         }
+        return wait;
+    }
+
+    /** Returns the nanoseconds until the next check. */
+    private long check() {
+        long wait = deadlines.getAsLong();
         if (epoch > 0) {
             inSync.checkSpeed();
         }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -13,7 +14,8 @@ import java.util.TreeSet;
  * the log had at the one before. It is <em>slow</em> if it keeps being late while enough others are not. So an overload of all
  * makes nobody slow.
  *
- * <p>It stays slow until it has been on time for 10 s, and for twice as long after each relapse.
+ * <p>It stays slow until it has been on time for 10 s, and for twice as long after each relapse. One {@link SlavePause} can make it
+ * slow, but once that is over, the controllers are not told.
  *
  * <p>Threads: the lock of the {@link InSyncSet} guards it.
  */
@@ -41,6 +43,10 @@ final class SlowSlaves {
 
     /** @param isConfirmed whether it has gone on being late since it became slow */
     private record Probation(long sinceNanos, long lateNanos, int doublings, boolean isConfirmed) {
+        Probation unconfirmed() {
+            return new Probation(sinceNanos, lateNanos, doublings, false);
+        }
+
         boolean lasts(long now) {
             return now - lateNanos < PROBATION_NANOS << Math.min(doublings, MAX_DOUBLINGS);
         }
@@ -48,10 +54,13 @@ final class SlowSlaves {
 
     /** Outlives the connections of its id, since a slave that stutters loses them. */
     private static final class Slave {
+        private final SlavePause pause = new SlavePause();
         private Lateness lateness = new Lateness();
         private Progress progress;
         private long endAtLastCheck;
         private boolean hadOutage;
+        private OptionalLong excusedNanos =
+                OptionalLong.empty(); // the last check that a pause excused
         private Probation probation; // the latest; null: it was never slow
 
         boolean isSlow(long now) {
@@ -68,6 +77,18 @@ final class SlowSlaves {
             return progress.end() >= logEnd || endAtLastCheck > late.progress.end();
         }
 
+        void notePause(long now, long logEnd, boolean isLate, Duration silence) {
+            boolean isWell =
+                    !isSlow(now) || now - probation.sinceNanos() < SlavePause.NOTICED_NANOS;
+            if (pause.note(now, progress, logEnd, isLate, isWell)) {
+                lateness.excuseSpell();
+            }
+            if (pause.excuses(now, silence)) {
+                excusedNanos = OptionalLong.of(now);
+                probation = probation == null ? null : probation.unconfirmed();
+            }
+        }
+
         void note(long now, boolean isLate, boolean isAtFault) {
             if (hadOutage && !isLate) {
                 hadOutage = false;
@@ -82,7 +103,9 @@ final class SlowSlaves {
                 long since = probation.sinceNanos();
                 boolean isConfirmed =
                         now - since >= Lateness.SETTLING_NANOS
-                                && lateness.countSince(since) >= CONFIRMING_CHECKS;
+                                && lateness.countSince(since) >= CONFIRMING_CHECKS
+                                && lateness.countSince(excusedNanos.orElse(since))
+                                        >= CONFIRMING_CHECKS;
                 probation =
                         new Probation(
                                 since,
@@ -122,8 +145,9 @@ final class SlowSlaves {
      *
      * @param needed so many others must do better
      * @param maxLag an operator who allows more than the default gets as much more time between checks
+     * @param silence a slave that stands still for less is not confirmed
      */
-    void check(long logEnd, int needed, Duration maxLag) {
+    void check(long logEnd, int needed, Duration maxLag, Duration silence) {
         long now = clock.nanoTime();
         long interval =
                 Math.max(CHECK_INTERVAL.toNanos(), maxLag.toNanos() / Lateness.UNBROKEN_CHECKS);
@@ -132,6 +156,7 @@ final class SlowSlaves {
         }
         for (Slave slave : slaves.values()) {
             boolean isLate = slave.isWatched(now) && slave.progress.end() < checkedEnd;
+            slave.notePause(now, logEnd, isLate, silence);
             slave.note(now, isLate, isLate && (slave.isSlow(now) || trails(slave, logEnd)));
         }
         for (Slave slave : slaves.values()) {

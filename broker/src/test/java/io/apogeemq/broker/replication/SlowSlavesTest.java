@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Slaves 1 and 2 of a log that grows by a byte each millisecond. In a pattern, each character is one check:
- * {@code x} stands still and is late, {@code o} is just in time, and {@code l} is just too late.
+ * {@code x} stands still and is late, {@code c} catches up slowly, {@code o} is just in time, and {@code l} is just too late.
  */
 class SlowSlavesTest {
     private static final String ON_TIME = ".";
@@ -42,6 +42,7 @@ class SlowSlavesTest {
                     switch (state) {
                         case 'x' -> Math.max(150, logEnd - end);
                         case 'l' -> 110;
+                        case 'c' -> Math.max(1, logEnd - end - 130);
                         case 'o' -> 90;
                         default -> 1;
                     };
@@ -85,10 +86,29 @@ class SlowSlavesTest {
 
     @Test
     void singleLostPacketsKeepItOut() {
-        play(21, "x", ON_TIME);
+        play(21, "l", ON_TIME);
 
         play(400, ".".repeat(69) + "x", ON_TIME);
 
+        assertEquals(Set.of(1L), slow.confirmed());
+    }
+
+    @Test
+    void aPauseWithASlowCatchUpAndLaterHiccupsIsNeverConfirmed() {
+        play(28, "x", ON_TIME);
+        for (int i = 0; i < 300; i++) {
+            play(1, i > 100 && i % 30 == 29 ? "l" : "c", ON_TIME);
+            assertEquals(Set.of(), slow.confirmed());
+        }
+        assertFalse(slow.isSlow(1));
+    }
+
+    @Test
+    void theEndOfALongPauseWithdrawsTheVerdictUnlessTheSlaveStaysLate() {
+        play(70, "x", ON_TIME);
+        play(1, "l", ON_TIME);
+        assertEquals(Set.of(), slow.confirmed());
+        play(55, "l", ON_TIME);
         assertEquals(Set.of(1L), slow.confirmed());
     }
 
@@ -97,7 +117,7 @@ class SlowSlavesTest {
         assertFalse(play(30, STUTTER, ON_TIME));
         one = new Slave(1);
 
-        assertTrue(play(5, STUTTER, ON_TIME));
+        assertTrue(play(8, STUTTER, ON_TIME));
     }
 
     @Test
@@ -215,7 +235,7 @@ class SlowSlavesTest {
             logEnd += SlowSlaves.CHECK_INTERVAL.toMillis();
             one.play(ofOne, check);
             two.play(ofTwo, check);
-            slow.check(logEnd, needed, maxLag);
+            slow.check(logEnd, needed, maxLag, ReplicationConfig.SILENCE);
             wasSlow |= slow.isSlow(1) || slow.isSlow(2);
         }
         return wasSlow;

@@ -9,8 +9,12 @@ import io.apogeemq.e2e.Nightly;
 import io.apogeemq.simulation.NodeSickness.Fault;
 import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.SeedRuns;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * One sick node does not stop the cluster, and the detectors do no harm. {@code -Dcrash.sicknesses} sets the number of
@@ -82,6 +86,58 @@ class SickNodesTest {
                     it.pass(2);
                     it.requireService(100, 10);
                     it.requireSteady(0);
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1700, 3000, 0",
+        "2800, 3000, 0",
+        "2800, 3000, 1500",
+        "4200, 0, 0",
+        "7000, 2000, 1500",
+        "15000, 0, 0"
+    })
+    @GateOnly
+    void onePauseCostsOneElectionAndNothingMore(int millis, int slowMillis, int restMillis) {
+        play(
+                it -> {
+                    it.sends.thinOut(restMillis * Timeline.MILLISECOND);
+                    it.pass(2);
+                    it.pauseOnce(millis, slowMillis);
+                    it.requireElections(1);
+                });
+    }
+
+    @Test
+    @GateOnly
+    void aRaisedTimeoutRidesOutALongerPause() {
+        play(
+                it -> {
+                    for (NodeHost host : it.cluster.hosts) {
+                        host.kill();
+                        host.configure("controllerHeartBeatTimeoutMills=10000");
+                    }
+                    it.mend();
+                    it.pass(15);
+                    it.awaitHealed();
+                    it.startCounting();
+                    Supplier<List<Integer>> ownSets =
+                            () ->
+                                    it.groups().stream()
+                                            .filter(
+                                                    set ->
+                                                            set.address(set.master())
+                                                                    .startsWith(
+                                                                            it.victim.name() + ':'))
+                                            .map(set -> set.inSyncEpoch())
+                                            .toList();
+                    List<Integer> before = ownSets.get();
+                    it.pauseOnce(8000, 0);
+                    it.requireElections(0);
+                    it.require(
+                            ownSets.get().equals(before),
+                            () -> "the paused master has lost a slave");
                 });
     }
 

@@ -29,6 +29,7 @@ final class SickScenario {
 
     final Timeline time;
     final NodeCluster cluster;
+    final TimedSends sends;
     final NodeHost victim;
 
     /** The other end of a broken link. */
@@ -37,7 +38,7 @@ final class SickScenario {
     final NodeHost third;
 
     private final NodeScenario nodes;
-    private final TimedSends sends;
+
     private final List<NodeSickness> struck = new ArrayList<>();
     private List<BrokerGroup> counted;
     private boolean stutters;
@@ -106,6 +107,35 @@ final class SickScenario {
         awaitHealed();
         requireElections(2);
         requireNamed(sickness.fault() == Fault.BROKEN_LINK, sick, findings);
+    }
+
+    /** The victim stands still once, and its links are then slow for a while. Afterwards no node may be punished. */
+    void pauseOnce(int millis, int slowMillis) {
+        log.info("pausing {} for {} ms", victim, millis);
+        victim.freeze(millis * Timeline.MILLISECOND);
+        time.sleep(millis * Timeline.MILLISECOND);
+        if (slowMillis > 0) {
+            degrade(Direction.IN, new Network.Quality(200 * Timeline.MILLISECOND, 0, 0));
+            time.after(slowMillis * Timeline.MILLISECOND, cluster.network::mendAll);
+        }
+        for (int i = 0; i < 20; i++) {
+            time.sleep(Timeline.SECOND / 2);
+            for (NodeHost host : cluster.hosts) {
+                require(
+                        host.peers().health().isEmpty(),
+                        () -> "after %d ms, %s sends its clients away".formatted(millis, host));
+            }
+            if (cluster.controllers.leader().isPresent()) {
+                List<SickNode> sick = sickNodes();
+                require(
+                        sick.stream()
+                                .allMatch(
+                                        it ->
+                                                it.symptom() == SickNode.Symptom.SILENT
+                                                        && it.name().equals(victim.name())),
+                        () -> "after %d ms, the controllers name %s".formatted(millis, sick));
+            }
+        }
     }
 
     // ---- faults

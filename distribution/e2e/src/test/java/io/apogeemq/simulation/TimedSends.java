@@ -25,6 +25,7 @@ final class TimedSends {
     private final NodeLedger ledger;
     private final List<Sample> samples = new ArrayList<>();
     private boolean isSending = true;
+    private long restNanos;
 
     TimedSends(NodeCluster cluster, NodeLedger ledger) {
         this.time = cluster.time;
@@ -36,6 +37,11 @@ final class TimedSends {
         for (int i = 0; i < cluster.hosts.size(); i++) {
             new Producer(i).start();
         }
+    }
+
+    /** From now on, each producer rests for up to so long after a send. */
+    void thinOut(long nanos) {
+        restNanos = nanos;
     }
 
     /** Returns when all sends have ended. */
@@ -116,7 +122,8 @@ final class TimedSends {
                                 dueAt,
                                 copies.isPresent() ? time.now() - dueAt : TIMEOUT.toNanos()));
             }
-            process.after(dueAt - time.now(), () -> send(set));
+            long rest = restNanos == 0 ? 0 : time.random().nextLong(restNanos);
+            process.after(dueAt - time.now() + rest, () -> send(set));
         }
     }
 }

@@ -24,13 +24,17 @@ import java.util.stream.Stream;
  * <p>Threads: confined to one.
  */
 final class NodeSymptoms {
+    private static final Duration HUNG_AFTER = Duration.ofSeconds(3);
+
     private final String name;
     private final Set<NodeSymptoms> peers = new HashSet<>(); // in its replica sets
     private final Set<NodeSymptoms> masters = new HashSet<>(); // of its slaves
     private final Set<NodeSymptoms> droppedBy = new HashSet<>();
     private boolean isNode;
     private boolean leads;
+    private boolean hasServed;
     private boolean isHeard;
+    private boolean hangs;
     private long stallMillis;
 
     private NodeSymptoms(String name) {
@@ -73,10 +77,15 @@ final class NodeSymptoms {
         if (isNode && own.standing() != Standing.SERVED) {
             return; // it copies, and its master may mean an earlier process
         }
+        hasServed = true;
         if (heartbeats.isAlive(group.name(), id)) {
             isHeard = true;
             leads |= id == group.master();
             stallMillis = Math.max(stallMillis, own.stallMillis());
+            hangs |=
+                    own.stallMillis()
+                            >= Math.max(
+                                    HUNG_AFTER.toMillis(), own.broker().heartbeatTimeoutMillis());
         }
         NodeSymptoms master = members.get(group.master());
         if (peers.contains(master) && heartbeats.isAlive(group.name(), group.master())) {
@@ -98,6 +107,20 @@ final class NodeSymptoms {
         return peers.stream().map(NodeSymptoms::name);
     }
 
+    boolean isSilent() {
+        return hasServed && !isHeard;
+    }
+
+    /** An operator who lets a master be silent for longer also lets its disk stall for so long. */
+    boolean hangs() {
+        return hangs;
+    }
+
+    /** Disregards that masters have dropped its slaves. */
+    void excuse() {
+        droppedBy.clear();
+    }
+
     boolean hasStalledFor(Duration time) {
         return stallMillis >= time.toMillis();
     }
@@ -115,7 +138,7 @@ final class NodeSymptoms {
     }
 
     /** What tools learn; empty if the node is well. */
-    Optional<SickNode> report(boolean hangs, boolean isSick) {
+    Optional<SickNode> report(boolean isSick) {
         if (!isNode || (!hangs && droppedBy.isEmpty())) {
             return Optional.empty();
         }

@@ -27,7 +27,9 @@ import org.slf4j.LoggerFactory;
  */
 final class SickNodes {
     private static final Logger log = LoggerFactory.getLogger(SickNodes.class);
-    private static final Duration HUNG_AFTER = Duration.ofSeconds(3);
+
+    /** The masters have seen by then that a silent node is back. */
+    private static final Duration RETURN_TIME = Duration.ofSeconds(5);
 
     /** If a peer has lately stalled for so long, the storage of all may be at fault, and no election would help. */
     private static final Duration PEER_STALL = Duration.ofSeconds(1);
@@ -52,10 +54,17 @@ final class SickNodes {
 
     private record Verdict(boolean hangs, Deadline toYield) {}
 
+    private record Return(boolean wasWell, Deadline known) {}
+
     private final Heartbeats heartbeats;
     private final Clock clock;
     private final Map<String, Deadline> stalled = new HashMap<>(); // confined to controller
     private final Map<String, Deadline> oneSided = new HashMap<>(); // the same
+    private final Map<String, Return> returned = new HashMap<>(); // the same
+
+    /** The silent nodes, and whether each was well before. Confined to controller. */
+    private final Map<String, Boolean> silent = new HashMap<>();
+
     private volatile Map<String, Verdict> sick = Map.of(); // by node
     private volatile List<SickNode> reports = List.of();
 
@@ -66,6 +75,8 @@ final class SickNodes {
 
     void update(ControllerState state) {
         Collection<NodeSymptoms> nodes = NodeSymptoms.gather(state, heartbeats);
+        returned.values().removeIf(it -> it.known().hasPassed());
+        nodes.forEach(this::excuseIfBack);
         stalled.values().removeIf(Deadline::hasPassed);
         nodes.stream()
                 .filter(it -> it.hasStalledFor(PEER_STALL))
@@ -74,8 +85,7 @@ final class SickNodes {
         List<SickNode> told = new ArrayList<>();
         for (NodeSymptoms node : nodes) {
             judge(node).ifPresent(it -> found.put(node.name(), it));
-            node.report(node.hasStalledFor(HUNG_AFTER), found.containsKey(node.name()))
-                    .ifPresent(told::add);
+            node.report(found.containsKey(node.name())).ifPresent(told::add);
         }
         reports = told;
         if (!sick.keySet().containsAll(found.keySet())) {
@@ -87,13 +97,28 @@ final class SickNodes {
         sick = found;
     }
 
+    /** What masters say of a node that has just ended one pause is about that pause. A node that stutters has no excuse. */
+    private void excuseIfBack(NodeSymptoms node) {
+        String name = node.name();
+        if (node.isSilent()) {
+            silent.putIfAbsent(name, !sick.containsKey(name) && !returned.containsKey(name));
+            return;
+        }
+        if (silent.containsKey(name)) {
+            returned.put(name, new Return(silent.remove(name), Deadline.after(RETURN_TIME, clock)));
+        }
+        if (returned.containsKey(name) && returned.get(name).wasWell()) {
+            node.excuse();
+        }
+    }
+
     private Optional<Verdict> judge(NodeSymptoms node) {
         Deadline forLink =
                 oneSided.computeIfAbsent(node.name(), any -> Deadline.after(LINK_TIME, clock));
         if (!node.isDroppedOneSidedly()) {
             oneSided.remove(node.name());
         }
-        if (node.hasStalledFor(HUNG_AFTER) && node.peers().noneMatch(stalled::containsKey)) {
+        if (node.hangs() && node.peers().noneMatch(stalled::containsKey)) {
             return Optional.of(new Verdict(true, Deadline.after(Duration.ZERO, clock)));
         }
         if (node.witnesses() > 0 && sick.containsKey(node.name())) {
@@ -107,6 +132,7 @@ final class SickNodes {
     /** This controller does not lead. */
     void forget() {
         oneSided.clear();
+        silent.clear();
         sick = Map.of();
         reports = List.of();
     }

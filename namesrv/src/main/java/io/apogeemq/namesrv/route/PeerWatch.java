@@ -11,6 +11,7 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.Health;
@@ -220,6 +221,8 @@ public final class PeerWatch implements AutoCloseable {
         }
         if (leadersAnswer().stream()
                 .flatMap(it -> it.sickNodes().stream())
+                // Said of this node, that is from before the end of its pause.
+                .filter(it -> it.symptom() != SickNode.Symptom.SILENT)
                 .anyMatch(it -> it.isConfirmed() && it.name().equals(around.self()))) {
             return new Symptom(
                     Trouble.SICK,

@@ -36,6 +36,7 @@ class NodeSymptomsTest {
     private final Heartbeats heartbeats = new Heartbeats(clock);
     private final SickNodes sick = new SickNodes(heartbeats, clock);
     private ControllerState state;
+    private long limitMillis = 60_000;
 
     @Test
     void aNodeThatTwoMastersHaveDroppedIsSick() {
@@ -87,6 +88,7 @@ class NodeSymptomsTest {
 
     @Test
     void aWriteThatHangsInOneStoreCountsForItsNode() {
+        limitMillis = 1500;
         lead(1, 2, 3);
         beat("b", 1, 2999);
         assertEquals(Members.NONE, inA());
@@ -99,7 +101,7 @@ class NodeSymptomsTest {
     @Test
     void nobodyIsReplacedWhileAnotherDiskHangsTooNorJustAfterwards() {
         lead(1, 2, 3);
-        beat("a", 1, 3000);
+        beat("a", 1, limitMillis);
         beat("b", 2, 2000);
         assertEquals(Members.NONE, inA());
 
@@ -108,6 +110,28 @@ class NodeSymptomsTest {
 
         clock.advance(Duration.ofSeconds(11));
         assertEquals(Set.of(1L), inA().ids());
+    }
+
+    @Test
+    void aRaisedTimeoutAlsoHoldsForAWrite() {
+        lead(1, 2, 3);
+        beat("a", 1, limitMillis - 1);
+        assertEquals(Members.NONE, inA());
+    }
+
+    @Test
+    void aNodeIsExcusedAfterOneSilenceButNotAfterTheNext() {
+        limitMillis = 1500;
+        lead(1, 2, 3);
+        for (Set<Long> expected : List.of(Set.<Long>of(), Set.of(1L))) {
+            clock.advance(Duration.ofSeconds(2));
+            beat("b", 2, 0, 1L);
+            beat("c", 3, 0, 1L);
+            assertEquals(Set.of(1L), inA().ids());
+
+            beat("a", 1, 0);
+            assertEquals(expected, inA().ids());
+        }
     }
 
     private void lead(int... masters) {
@@ -123,7 +147,7 @@ class NodeSymptomsTest {
     private void beat(String set, long id, long stallMillis, Long... slow) {
         var broker =
                 new BrokerHeartbeatRequestHeader(
-                        "c", "mq" + (id == 4 ? 1 : id) + ":1", set, id, 1, 9, 9, 60_000, 0);
+                        "c", "mq" + (id == 4 ? 1 : id) + ":1", set, id, 1, 9, 9, limitMillis, 0);
         heartbeats.onHeartbeat(
                 new ControllerHeartbeatRequestHeader(
                         broker,
