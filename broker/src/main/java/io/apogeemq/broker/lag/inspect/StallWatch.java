@@ -33,6 +33,12 @@ import java.util.concurrent.TimeUnit;
 final class StallWatch {
     static final Duration INTERVAL = Duration.ofSeconds(5);
 
+    /** Among more groups, only some rounds are taken. A stall then counts from a later sample. */
+    private static final int MANY = 500;
+
+    private static final int ROUNDS_ON_MASTER = 3;
+    private static final int ROUNDS_ON_SLAVE = 12;
+
     private record QueueKey(String topic, int queueId) {}
 
     /**
@@ -62,8 +68,11 @@ final class StallWatch {
     private final Progress progress;
     private final BrokerStats stats;
     private final ConcurrentMap<String, Watched> byGroup = new ConcurrentHashMap<>();
+    private final int rounds;
+    private int skipped; // confined to sampleAll
 
     StallWatch(Core core) {
+        this.rounds = core.host().isMaster() ? ROUNDS_ON_MASTER : ROUNDS_ON_SLAVE;
         this.stats = core.stats().counters();
         this.clock = core.host().clock();
         this.topics = core.topics().configs();
@@ -73,7 +82,10 @@ final class StallWatch {
 
     void sampleAll() {
         byGroup.keySet().removeIf(name -> !groups.consumers().find(name).hasMembers());
-        groups.consumers().all().forEach(this::update);
+        if (byGroup.size() <= MANY || ++skipped >= rounds) {
+            skipped = 0;
+            groups.consumers().all().forEach(this::update);
+        }
     }
 
     Sample sample(ConsumerGroup group) {
