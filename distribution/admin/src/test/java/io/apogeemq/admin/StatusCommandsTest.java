@@ -87,6 +87,7 @@ class StatusCommandsTest {
                             .isPresent());
             assertLines(cluster.done("consumerProgress"), "g0 0 OFFLINE 0 2 .*");
             assertLines(cluster.done("statsAll"), "orders g0 2 .*");
+            assertLines(cluster.done("topicList -c"), "DefaultCluster orders g0 ?");
         }
     }
 

@@ -3,6 +3,7 @@ package io.apogeemq.admin.cluster;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.census.TopicReaders;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.error.MqException;
@@ -80,7 +81,7 @@ public final class StatsAll {
     private static List<Row> rows(AdminClient admin, TopicReaders readers, String topic) {
         List<String> addresses = admin.topics().addresses(topic, Optional.empty());
         Traffic in = Traffic.of(admin, addresses, "TOPIC_PUT_NUMS", topic);
-        SortedSet<String> groups = readers.groups(topic, addresses);
+        SortedSet<String> groups = readers.groups(topic);
         if (groups.isEmpty()) {
             return List.of(new Row(topic, "", 0, in.tps, 0, in.day, 0));
         }

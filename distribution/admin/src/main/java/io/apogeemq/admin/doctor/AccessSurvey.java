@@ -8,15 +8,19 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Asks the servers that have answered whom they admit, and the brokers for their users. Immutable. */
 final class AccessSurvey {
+    private static final int MANY_USERS = 500;
+
     private final AdminClient admin;
     private final Inspections inspections;
     private final Fanout fanout;
@@ -42,7 +46,9 @@ final class AccessSurvey {
                                 it, servers.get(it).then(() -> inspections.access(it.address()))));
     }
 
-    List<UnlikeUsers.Facts> users(List<BrokerFacts> brokers, List<AccessFacts> access) {
+    /** @param isGlance whether to leave out the slaves if there are many users, which they copy from their masters */
+    List<UnlikeUsers.Facts> users(
+            List<BrokerFacts> brokers, List<AccessFacts> access, boolean isGlance) {
         Set<About> guarded =
                 access.stream()
                         .filter(AccessFacts::isGuarded)
@@ -56,12 +62,15 @@ final class AccessSurvey {
         if (nodes.size() < 2) {
             return List.of();
         }
-        var answers = fanout.each(nodes, it -> Asked.of(it.address(), () -> usersOf(it)));
-        var told = answers.stream().flatMap(it -> it.answer().flatMap(one -> one).stream());
+        var answers = usersOf(nodes.stream().filter(BrokerNode::isMaster).toList());
+        if (!isGlance || told(answers).allMatch(it -> it.users().count() <= MANY_USERS)) {
+            answers.putAll(usersOf(nodes.stream().filter(it -> !it.isMaster()).toList()));
+        }
+        var told = told(answers).sorted(Comparator.comparingInt(it -> nodes.indexOf(it.broker())));
         var all = new ArrayList<>(UnlikeUsers.compare(told.toList(), inspections, fanout));
         for (BrokerNode node : nodes) { // one that has not told its users is reported as unchecked
-            var asked = answers.get(nodes.indexOf(node));
-            if (asked.answer().isEmpty() && !asked.isUnsupported()) {
+            var asked = answers.get(node);
+            if (asked != null && asked.answer().isEmpty() && !asked.isUnsupported()) {
                 all.add(new UnlikeUsers.Facts(node, node, List.of(), asked.map(any -> List.of())));
             }
         }
@@ -85,6 +94,19 @@ final class AccessSurvey {
                                                 .stream())
                         .anyMatch(it -> it.isSuperUser());
         return mayAsk ? OldPasswords.ask(topology, inspections, fanout) : List.of();
+    }
+
+    private static Stream<UnlikeUsers.Told> told(
+            Map<BrokerNode, Asked<Optional<UnlikeUsers.Told>>> answers) {
+        return answers.values().stream().flatMap(it -> it.answer().flatMap(one -> one).stream());
+    }
+
+    private Map<BrokerNode, Asked<Optional<UnlikeUsers.Told>>> usersOf(List<BrokerNode> brokers) {
+        var answers =
+                fanout.each(brokers, it -> Asked.of(it.address(), () -> usersOf(it))).iterator();
+        Map<BrokerNode, Asked<Optional<UnlikeUsers.Told>>> byBroker = new LinkedHashMap<>();
+        brokers.forEach(it -> byBroker.put(it, answers.next()));
+        return byBroker;
     }
 
     /** Others than super users don't ask: each of their runs would leave a refusal in the audit log. */

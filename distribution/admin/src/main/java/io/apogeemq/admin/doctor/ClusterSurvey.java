@@ -176,7 +176,8 @@ public final class ClusterSurvey {
         return topology(registry(), List.of());
     }
 
-    ClusterFacts gather() {
+    /** @param isGlance see {@link AccessSurvey#users} */
+    ClusterFacts gather(boolean isGlance) {
         Topology topology = settledTopology();
         List<BrokerNode> nodes = topology.registry().brokers();
         boolean hasSeveral = nodes.stream().filter(BrokerNode::isMaster).count() > 1;
@@ -200,7 +201,7 @@ public final class ClusterSurvey {
                 access,
                 vitals,
                 NodeContacts.ask(topology, vitals, inspections, fanout),
-                guards.users(brokers, access),
+                guards.users(brokers, access, isGlance),
                 guards.administrators(topology, access),
                 clock.millis());
     }

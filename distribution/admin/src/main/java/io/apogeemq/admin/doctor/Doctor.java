@@ -82,28 +82,28 @@ public final class Doctor {
     }
 
     public Diagnosis examine() {
-        return settledLook().diagnosis;
+        return settledLook(false).diagnosis;
     }
 
     /** The diagnosis with the state of each server, both from the same answers. */
     public ClusterHealth health() {
-        Look look = settledLook();
+        Look look = settledLook(true);
         return ClusterHealth.of(look.cluster, look.diagnosis);
     }
 
     private record Look(ClusterFacts cluster, Diagnosis diagnosis) {}
 
-    private Look settledLook() {
-        Look first = look();
+    private Look settledLook(boolean isGlance) {
+        Look first = look(isGlance);
         if (!ChangingNodes.mayExplain(first.diagnosis)) {
             return first;
         }
         survey.pause(STEP_TIME);
-        return look();
+        return look(isGlance);
     }
 
-    private Look look() {
-        ClusterFacts cluster = survey.gather();
+    private Look look(boolean isGlance) {
+        ClusterFacts cluster = survey.gather(isGlance);
         Findings findings = new Findings();
         ClusterSurvey patient = survey.withTimeout(LONG_TIMEOUT);
         List<About> late =
@@ -116,7 +116,7 @@ public final class Doctor {
                     Finding.of(Kind.SERVER_SLOW, Severity.NOTE, server)
                             .millis("timeoutMillis", Asked.TIMEOUT.toMillis()));
         }
-        ClusterFacts latest = slow.isEmpty() ? cluster : patient.gather();
+        ClusterFacts latest = slow.isEmpty() ? cluster : patient.gather(isGlance);
         return new Look(latest, judge(latest, findings));
     }
 

@@ -3,6 +3,7 @@ package io.apogeemq.admin.topic;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.census.TopicReaders;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.client.admin.Topics;
 import io.apogeemq.common.topic.TopicName;
@@ -40,10 +41,11 @@ public final class TopicList {
     }
 
     private static void printWithGroups(Invocation call, SortedSet<String> names) {
+        var readers = new TopicReaders(call.admin(), call.fanout(), names.size());
         List<Row> rows = new ArrayList<>();
         for (String topic : names) {
             if (!TopicName.isRetry(topic) && !TopicName.isDeadLetter(topic)) {
-                rows.addAll(rows(call.admin().topics(), topic));
+                rows.addAll(rows(call.admin().topics(), readers, topic));
             }
         }
         call.answerMembers(
@@ -65,7 +67,7 @@ public final class TopicList {
     }
 
     /** No rows if the topic was deleted after listing. */
-    private static List<Row> rows(Topics topics, String topic) {
+    private static List<Row> rows(Topics topics, TopicReaders readers, String topic) {
         SortedSet<String> clusters = new TreeSet<>();
         topics.findRoute(topic)
                 .map(TopicRouteData::brokerDatas)
@@ -74,7 +76,7 @@ public final class TopicList {
         if (clusters.isEmpty()) {
             return List.of();
         }
-        SortedSet<String> groups = topics.groups(topic);
+        SortedSet<String> groups = readers.groups(topic);
         return clusters.stream().map(cluster -> new Row(cluster, topic, groups)).toList();
     }
 

@@ -1,6 +1,5 @@
-package io.apogeemq.admin.cluster;
+package io.apogeemq.admin.census;
 
-import io.apogeemq.admin.census.BrokerBacklog;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
@@ -22,18 +21,21 @@ import java.util.stream.Stream;
  *
  * <p>Threads: confined to one.
  */
-final class TopicReaders {
+public final class TopicReaders {
     private final AdminClient admin;
     private final Map<String, BrokerBacklog> byAddress = new HashMap<>();
     private final Map<String, Set<String>> byTopic = new HashMap<>();
+    private final boolean isListed;
 
-    TopicReaders(AdminClient admin, Fanout fanout, int topics) {
+    public TopicReaders(AdminClient admin, Fanout fanout, int topics) {
         this.admin = admin;
-        for (BrokerBacklog broker : BrokerBacklog.ofAll(admin, fanout, topics).orElse(List.of())) {
+        List<BrokerBacklog> brokers = BrokerBacklog.ofAll(admin, fanout, topics).orElse(List.of());
+        for (BrokerBacklog broker : brokers) {
             Asked.of(broker.address(), admin.cluster().contents(broker.address())::consumerOffsets)
                     .answer()
                     .ifPresent(it -> add(broker, it.keySet()));
         }
+        isListed = !brokers.isEmpty() && byAddress.size() == brokers.size();
     }
 
     /** @param offsetKeys each is topic@group, also where the subscription has ended */
@@ -54,18 +56,14 @@ final class TopicReaders {
         byTopic.computeIfAbsent(topic, any -> new HashSet<>()).add(group);
     }
 
-    SortedSet<String> groups(String topic, List<String> addresses) {
-        SortedSet<String> groups = new TreeSet<>(byTopic.getOrDefault(topic, Set.of()));
-        for (String address : addresses) {
-            if (!byAddress.containsKey(address)) {
-                groups.addAll(admin.topics().groupsOn(address, topic));
-            }
-        }
-        return groups;
+    public SortedSet<String> groups(String topic) {
+        return isListed
+                ? new TreeSet<>(byTopic.getOrDefault(topic, Set.of()))
+                : admin.topics().groups(topic);
     }
 
     /** As RocketMQ's tools count it. */
-    long behind(String group, String topic, List<String> addresses) {
+    public long behind(String group, String topic, List<String> addresses) {
         List<TopicLag> lags = new ArrayList<>();
         for (String address : addresses) {
             List<TopicLag> listed =
