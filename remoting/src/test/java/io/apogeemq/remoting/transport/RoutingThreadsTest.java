@@ -2,9 +2,11 @@ package io.apogeemq.remoting.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.common.Live;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Live
 class RoutingThreadsTest {
     @ParameterizedTest
     @CsvSource({"1,1", "2,1", "8,4", "64,8"})
