@@ -46,6 +46,7 @@ enum RequestKind {
                     RequestCode.IMPORT_USER,
                     RequestCode.PUT_KV_CONFIG,
                     RequestCode.PUT_SETTINGS,
+                    RequestCode.REMOVE_SETTING,
                     RequestCode.ROTATE_PASSWORD,
                     RequestCode.SET_MESSAGE_REQUEST_MODE,
                     RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,

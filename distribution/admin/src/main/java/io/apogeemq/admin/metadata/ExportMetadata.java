@@ -147,13 +147,14 @@ public final class ExportMetadata {
             return Targets.of(call).addresses();
         }
         Map<String, String> byName = new TreeMap<>();
-        Targets.census(
+        Census census =
+                Targets.census(
                         call,
                         call.arguments().text("clusterName"),
                         IfMissing.REFUSE,
-                        Census::withSlavesStandingIn)
-                .brokers()
-                .forEach(it -> byName.putIfAbsent(it.brokerName(), it.address()));
+                        Census::withSlavesStandingIn);
+        call.admin().followMasters(census.present());
+        census.brokers().forEach(it -> byName.putIfAbsent(it.brokerName(), it.address()));
         return byName.values();
     }
 

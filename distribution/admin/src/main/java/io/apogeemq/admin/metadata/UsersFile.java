@@ -11,8 +11,11 @@ import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.user.AclInfo;
 import io.apogeemq.remoting.protocol.user.UserInfo;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The users of Apache's 5.x broker with their passwords and rules, which it keeps in RocksDB. They
@@ -61,32 +64,37 @@ record UsersFile(List<UserInfo> users, List<AclInfo> acls) implements JsonBody {
     /** Creates or updates the users on every target. */
     void importTo(Invocation call) {
         boolean isDryRun = call.arguments().has("dryRun");
-        // The import may change the password that this command signs with.
-        List<UserInfo> ordered = new ArrayList<>(isDryRun ? List.of() : users);
-        ordered.sort(
-                Comparator.comparing(it -> it.username().equals(call.credentials().accessKey())));
         Users brokers = call.admin().users();
         Targets targets = Targets.of(call);
-        targets.each(
-                address -> {
-                    for (UserInfo user : ordered) {
-                        String warning = brokers.put(address, user);
-                        if (!warning.isEmpty()) {
-                            call.warn(address + ": " + warning);
-                        }
-                        acls.stream()
-                                .filter(it -> it.username().equals(user.username()))
-                                .forEach(
-                                        it ->
-                                                brokers.putRules(
-                                                        address, user.username(), it.rules()));
-                    }
-                });
+        if (!isDryRun) {
+            // The signer comes last everywhere, because sets learn its new password from each
+            // other.
+            String signer = call.credentials().accessKey();
+            targets.together(
+                    call.fanout(),
+                    address -> put(brokers, address, call::warn, it -> !it.equals(signer)));
+            targets.together(
+                    call.fanout(), address -> put(brokers, address, call::warn, signer::equals));
+        }
         List<String> names = users.stream().map(UserInfo::username).toList();
         targets.finish(call, json -> json.member("dryRun", isDryRun).strings(USERS, names));
         call.line(
                 (isDryRun ? "dry run, nothing was changed" : "import success")
                         + "; users: "
                         + names.size());
+    }
+
+    private void put(
+            Users brokers, String address, Consumer<String> warnings, Predicate<String> isMeant) {
+        Map<String, List<AclInfo>> byUser =
+                acls.stream().collect(Collectors.groupingBy(AclInfo::username));
+        for (UserInfo user : users.stream().filter(it -> isMeant.test(it.username())).toList()) {
+            String warning = brokers.put(address, user);
+            if (!warning.isEmpty()) {
+                warnings.accept(address + ": " + warning);
+            }
+            byUser.getOrDefault(user.username(), List.of())
+                    .forEach(it -> brokers.putRules(address, user.username(), it.rules()));
+        }
     }
 }
