@@ -17,6 +17,9 @@ final class SlavePause {
     /** A slave that is steadily late copies as much as the log grows. One that gains copies so much more. */
     private static final double GAIN = 1.1;
 
+    /** Connecting again can look like one more standstill. A slow disk causes one after the other. */
+    private static final int MAX_RELAPSES = 1;
+
     /** Where the two logs ended when a time to recover began. */
     private record Recovery(long sinceNanos, long end, long logEnd) {}
 
@@ -28,6 +31,7 @@ final class SlavePause {
     private long excusedNanos; // the length of the pause from which it recovers
     private Recovery recovery; // null: none
     private boolean isCatchingUp;
+    private int relapses; // standstills during the recovery
 
     /**
      * Call at each check. Returns whether the slave has just caught up after a pause.
@@ -44,11 +48,13 @@ final class SlavePause {
         if (standsStill && !stoodStill) {
             stillSinceNanos = now;
             wasWell = isWell;
+            relapses++;
         } else if (stoodStill && !standsStill && wasWell) {
             beginRecovery(here, now - stillSinceNanos);
         }
         if (recovery != null && now - recovery.sinceNanos >= RECOVERY_NANOS) {
-            isCatchingUp &= here.end - recovery.end > GAIN * (logEnd - recovery.logEnd);
+            boolean gains = here.end - recovery.end > GAIN * (logEnd - recovery.logEnd);
+            isCatchingUp &= gains && relapses == 0;
             recovery = isCatchingUp ? here : null;
         }
         boolean hasCaughtUp = isCatchingUp && !isLate;
@@ -61,13 +67,14 @@ final class SlavePause {
         if (recovery == null || pauseNanos > 2 * excusedNanos + NOTICED_NANOS) {
             recovery = here;
             excusedNanos = pauseNanos;
+            relapses = 0;
             isCatchingUp = true;
         }
     }
 
     /** Whether it recovers, or has stood still for less than the operator allows. */
     boolean excuses(long now, Duration silence) {
-        return recovery != null
+        return (recovery != null && relapses <= MAX_RELAPSES)
                 || (standsStill && wasWell && now - stillSinceNanos < silence.toNanos());
     }
 }
