@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -400,7 +401,7 @@ public final class LongPollTable implements ArrivalListener, AutoCloseable {
         resumeAll(shared(topic));
         TopicWaits waits = byTopic.remove(topic);
         if (waits != null) {
-            resumeAll(waits);
+            takeAll(waits, this::expire);
         }
     }
 
@@ -408,19 +409,37 @@ public final class LongPollTable implements ArrivalListener, AutoCloseable {
         lists.forEach(list -> onIoThreads(list.takeAll(), this::expire));
     }
 
-    private void resumeAll(TopicWaits waits) {
+    private static void takeAll(TopicWaits waits, Consumer<ParkedPull> action) {
         for (WaitList list : waits.queues) {
             if (list != null) {
-                onIoThreads(list.takeAll(), this::expire);
+                onIoThreads(list.takeAll(), action);
             }
         }
+    }
+
+    /** Gives each pull that waits for a message to another table, on its io thread and with the rest of its wait. */
+    void passPullsTo(BiConsumer<Pull, Duration> next) {
+        Consumer<ParkedPull> pass =
+                parked -> {
+                    Duration left = parked.timeLeft();
+                    if (parked.waiter() instanceof WaitingPull waiting && leave(parked)) {
+                        next.accept(waiting.pull(), left);
+                    }
+                };
+        byTopic.values().forEach(waits -> takeAll(waits, pass));
     }
 
     /** Ends all waits; later pulls are not parked. */
     @Override
     public void close() {
         closed = true;
-        byTopic.values().forEach(this::resumeAll);
+        byTopic.values().forEach(waits -> takeAll(waits, this::expire));
+        closeExceptPulls();
+    }
+
+    /** The same, but the pulls that wait for a message stay until {@link #passPullsTo} or their deadline. */
+    void closeExceptPulls() {
+        closed = true;
         sharedByTopic.values().forEach(this::resumeAll);
         heldByGroup.keySet().forEach(group -> endHolds(group, any -> true));
     }

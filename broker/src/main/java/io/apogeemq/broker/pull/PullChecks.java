@@ -70,12 +70,16 @@ public final class PullChecks {
         this.filters = core.groups().filters();
     }
 
+    void noteReader(PullMessageRequestHeader pull, Reply reply) {
+        absent.heard(pull.consumerGroup(), reply.connection());
+    }
+
     Pull admit(
             RemotingCommand request,
             PullMessageRequestHeader pull,
             GroupPace paceOrNull,
             Reply reply) {
-        absent.heard(pull.consumerGroup(), reply.connection());
+        noteReader(pull, reply);
         boolean isLite = request.code() == RequestCode.LITE_PULL_MESSAGE;
         boolean isOfApachesTool =
                 !request.mayBeOurs() && pull.consumerGroup().equals(GroupName.TOOLS_CONSUMER);

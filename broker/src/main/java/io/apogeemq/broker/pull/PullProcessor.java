@@ -80,6 +80,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private final boolean isSlave;
     private final HostAddress storeHost;
     private final Predicate<String> outlivesLog;
+    private volatile boolean isRetired; // written by: role
 
     /** @param slavesRead whether slaves should serve consumers of old messages */
     PullProcessor(
@@ -444,8 +445,35 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
                 || clients.isResetDue(pull.header(), pull.reply().connection());
     }
 
+    /** The role is over. Waits that end from now on leave the store alone, which may be closed. */
+    void retire() {
+        isRetired = true;
+    }
+
+    /** Goes on with a wait from the last role. The pull is checked again when that ends. */
+    void adopt(Pull pull, Duration left) {
+        ReadRequest read = pull.read();
+        checks.noteReader(pull.header(), pull.reply());
+        if (isRetired
+                || read.queueOffset() != store.maxOffset(read.topic(), read.queueId())
+                || longPolls.park(pull, left, this) != LongPollTable.Result.PARKED) {
+            letAskAgain(pull);
+        }
+    }
+
+    private static void letAskAgain(Pull pull) {
+        pull.reply()
+                .send(
+                        PullReply.nothing(
+                                pull, new ReadResult.NothingYet(0, pull.read().queueOffset())));
+    }
+
     @Override
     public void resume(Pull waited, Duration left) {
+        if (isRetired) {
+            letAskAgain(waited);
+            return;
+        }
         Pull pull = readmittedOrNull(waited.afterWait());
         if (pull == null) {
             return;

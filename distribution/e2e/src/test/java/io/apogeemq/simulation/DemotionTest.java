@@ -8,17 +8,22 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
+import io.apogeemq.remoting.protocol.pull.PullMessageRequestHeader;
+import io.apogeemq.remoting.protocol.pull.PullSysFlag;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
 import io.apogeemq.store.crash.DiskMeter;
 import io.apogeemq.store.crash.DiskMeter.Work;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -102,6 +107,66 @@ class DemotionTest {
                         }
                     }
                 });
+    }
+
+    @Test
+    void manyWaitingPullsOutlastChangesOfRoleAndGetTheNextMessage() {
+        play(
+                (cluster, master) -> {
+                    BrokerHost next = cluster.brokers.get(0);
+                    cluster.send(master, 1);
+                    cluster.consume(master);
+                    cluster.pass(2);
+                    Caller consumer = cluster.process("127.0.4.2").client();
+                    List<CompletableFuture<Integer>> waiting = new ArrayList<>();
+                    for (int i = 0; i < 300; i++) {
+                        waiting.add(pullSecondMessage(consumer, master, 20_000));
+                        waiting.add(pullSecondMessage(consumer, next, 20_000));
+                    }
+                    var impatient = pullSecondMessage(consumer, master, 3000);
+                    cluster.pass(1);
+
+                    handOverTo(cluster, next);
+                    handOverTo(cluster, master);
+                    cluster.pass(1);
+
+                    assertEquals(ResponseCode.PULL_NOT_FOUND, impatient.getNow(null));
+                    assertEquals(0, waiting.stream().filter(CompletableFuture::isDone).count());
+                    for (BrokerHost broker : List.of(master, next)) {
+                        List<String> paths = Reachable.pathsTo(StateJournal.class, broker.server());
+                        assertEquals(1, paths.size(), paths::toString);
+                    }
+                    cluster.send(master, 1);
+                    cluster.pass(1);
+                    waiting.forEach(it -> assertEquals(ResponseCode.SUCCESS, it.getNow(null)));
+                });
+    }
+
+    /** Returns the code of the answer. */
+    private static CompletableFuture<Integer> pullSecondMessage(
+            Caller consumer, BrokerHost broker, long waitMillis) {
+        int flags = PullSysFlag.SUBSCRIPTION | PullSysFlag.SUSPEND;
+        var header =
+                new PullMessageRequestHeader(
+                        Reader.GROUP,
+                        Producers.TOPIC,
+                        0,
+                        1,
+                        1,
+                        flags,
+                        0,
+                        waitMillis,
+                        "*",
+                        0,
+                        "TAG",
+                        Integer.MAX_VALUE,
+                        -1,
+                        "");
+        return consumer.call(
+                        broker.address(),
+                        RemotingCommand.request(RequestCode.PULL_MESSAGE, header),
+                        Duration.ofSeconds(30))
+                .thenApply(RemotingCommand::code);
     }
 
     @Test
