@@ -288,6 +288,15 @@ public final class NodeBrokers implements AutoCloseable {
         }
 
         @Override
+        public CompletableFuture<?> allReleased() {
+            return CompletableFuture.allOf(
+                    members.values().stream()
+                            .filter(it -> it.broker().isPresent())
+                            .map(it -> CompletableFuture.anyOf(it.released, it.ended))
+                            .toArray(CompletableFuture<?>[]::new));
+        }
+
+        @Override
         public String fail(String name, RuntimeException cause) {
             String failure = name + " is down until the node is restarted: " + reason.apply(cause);
             log.error("{}", failure, cause);

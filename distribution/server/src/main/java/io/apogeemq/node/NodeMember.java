@@ -42,6 +42,9 @@ final class NodeMember {
     /** A controller's election should not make a closed broker start again. */
     private static final int CHECKS_AFTER_CLOSE = 3;
 
+    /** Closing connections and a store takes the threads that a master beside it needs for its hand-over. */
+    private static final Duration HAND_OVER_TIME = Duration.ofSeconds(8);
+
     /**
      * What a node wants of its brokers.
      *
@@ -59,6 +62,9 @@ final class NodeMember {
 
         BrokerConfig config(Orders orders, ReplicaSet set);
 
+        /** Completes when all brokers that run are {@link NodeMember#released}. */
+        CompletableFuture<?> allReleased();
+
         /** Reports that a broker is down, and returns the sentence. */
         String fail(String name, RuntimeException cause);
     }
@@ -66,6 +72,9 @@ final class NodeMember {
     final CompletableFuture<Void> started = new CompletableFuture<>();
     final CompletableFuture<Void> ended = new CompletableFuture<>();
     final StoreFiles files;
+
+    /** Completes in a stop, when neither its replica set nor clients need this broker any more. */
+    final CompletableFuture<Void> released = new CompletableFuture<>();
 
     private final String name;
     private final Node node;
@@ -151,6 +160,8 @@ final class NodeMember {
             try (BrokerServer last = broker) {
                 last.handOver();
                 last.stay(hurry);
+                released.complete(null);
+                clock.awaitEnd(node.allReleased(), HAND_OVER_TIME);
             }
         }
     }
