@@ -73,12 +73,12 @@ public final class AccessFeature {
             String bindAddress,
             Supplier<Optional<String>> master,
             BooleanSupplier isSeeded) {
-        directory = USERS.in(host, () -> open(state, outside));
+        AtomicReference<UserDirectory> latest = LATEST.in(host, AtomicReference::new);
+        directory = USERS.in(host, () -> open(state, outside, Optional.ofNullable(latest.get())));
         config = host.guard().config();
         state.holdings()
                 .in(UserTable.NAME)
                 .nothing("rules outlast the names in them, and copyUser copies them");
-        AtomicReference<UserDirectory> latest = LATEST.in(host, AtomicReference::new);
         latest.set(directory);
         host.guard()
                 .useRules(() -> isSeeded.getAsBoolean() ? latest.get().rules() : AccessRules.NONE);
@@ -183,9 +183,11 @@ public final class AccessFeature {
         reply.succeedWith(new AdministratorVersions(!config.isEnabled(), entries));
     }
 
-    private static UserDirectory open(StateFeature state, UserSources outside) {
+    private static UserDirectory open(
+            StateFeature state, UserSources outside, Optional<UserDirectory> ofLastRole) {
         var directory = new UserDirectory(outside);
-        state.journal().open(new UserTable(outside.keys(), directory::tableChanged));
+        UserTable.Content earlier = ofLastRole.orElse(directory).view().table();
+        state.journal().open(new UserTable(outside.keys(), directory::tableChanged).after(earlier));
         return directory;
     }
 

@@ -112,12 +112,19 @@ final class UserTable extends StateTable {
     private final KeyRing keys;
     private final BiConsumer<Content, Collection<String>> listener;
     private Content content = Content.empty(); // guarded by the lock of the journal
+    private Content earlier = content; // the same
 
     UserTable(KeyRing keys, BiConsumer<Content, Collection<String>> listener) {
         // A new member must not admit the first password, or revoked users, while it copies.
         super(NAME, "users.json", Trait.MAY_RUN_AHEAD);
         this.keys = keys;
         this.listener = listener;
+    }
+
+    /** Lets the first {@link #restore} reuse the unchanged rows of the last role's table, whose passwords are decrypted. */
+    UserTable after(Content ofLastRole) {
+        earlier = ofLastRole;
+        return this;
     }
 
     static StateEntry entry(StoredUser user) {
@@ -221,7 +228,7 @@ final class UserTable extends StateTable {
         Content read = Content.empty();
         read.tombstones.addAll(snapshot.arrayOrEmpty(DELETED).toStrings());
         for (StoredUser user : snapshot.arrayOrEmpty("users").toObjects(StoredUser::read)) {
-            Optional<Row> same = content.row(user.name()).filter(it -> it.stored().equals(user));
+            Optional<Row> same = earlier.row(user.name()).filter(it -> it.stored().equals(user));
             read = read.with(user.name(), same.or(() -> Optional.of(rowOf(user))));
         }
         read.versions.putAll(
@@ -263,6 +270,7 @@ final class UserTable extends StateTable {
 
     private void publish(Content next, Collection<String> names) {
         content = next;
+        earlier = next;
         listener.accept(next, names);
     }
 }

@@ -259,7 +259,7 @@ public final class OffsetTable extends StateTable {
     public void loaded(boolean isComplete) {
         isLoaded = true;
         loadLightQueues();
-        int rows = offsets.snapshot().offsetTable().size();
+        int rows = offsets.rows(any -> true).size();
         if (rows == 0 && !isComplete && store.offsets().max() > 0) {
             log.warn(
                     "there are messages but no consumer offsets: every known group gets all stored"
