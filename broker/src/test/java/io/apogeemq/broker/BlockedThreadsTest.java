@@ -38,6 +38,7 @@ class BlockedThreadsTest {
     private final EventLoops loops = new EventLoops("io", 1, EventLoops.Transport.AUTO, budget);
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final Map<String, Runnable> blockers = new ConcurrentHashMap<>();
+    private final Map<String, Workers> pools = new ConcurrentHashMap<>();
     private final Machine machine =
             new ForwardingMachine(Machine.of(loops, Clock.SYSTEM)) {
                 @Override
@@ -50,6 +51,7 @@ class BlockedThreadsTest {
                                     pool.execute(released::join);
                                 }
                             });
+                    pools.put(name, pool);
                     return pool;
                 }
             };
@@ -94,6 +96,15 @@ class BlockedThreadsTest {
         assertSucceeds(pull(0));
         released.complete(null);
         assertSucceeds(tool);
+    }
+
+    @Test
+    void aSlaveThatComesBetweenTwoRolesIsNotToldOfAnOverload() {
+        pools.get("replication").close();
+
+        assertEquals(
+                ResponseCode.SERVICE_NOT_AVAILABLE,
+                call(RequestCode.FETCH_STATE, CommandHeader.EMPTY).join().code());
     }
 
     @Test

@@ -63,6 +63,11 @@ final class ColdReadQueue implements Workers, BurstExecutor {
     }
 
     @Override
+    public boolean isClosed() {
+        return threads.isClosed();
+    }
+
+    @Override
     public void close() {
         threads.close();
     }

@@ -12,6 +12,11 @@ public interface Workers extends Executor, AutoCloseable {
         return 0;
     }
 
+    /** Whether a rejection is final; false for workers that don't tell. */
+    default boolean isClosed() {
+        return false;
+    }
+
     /** Rejects new tasks, and waits for the others. */
     @Override
     void close();

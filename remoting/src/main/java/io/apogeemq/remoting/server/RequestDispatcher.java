@@ -1,8 +1,10 @@
 package io.apogeemq.remoting.server;
 
 import io.apogeemq.common.budget.Refusal;
+import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.access.Signers;
+import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFieldException;
@@ -13,6 +15,7 @@ import io.apogeemq.remoting.transport.ChannelConnection;
 import io.apogeemq.remoting.transport.RequestReceiver;
 import io.apogeemq.remoting.vitals.RefusalCounts;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -233,6 +236,15 @@ public final class RequestDispatcher implements RequestReceiver {
         } else if (route.executor() == null) {
             run(route.processor(), request, reply);
         } else if (!reply.handOver(request, route.executor(), route.processor())) {
+            refuseFor(route.executor(), reply);
+        }
+    }
+
+    /** Only a change of its role closes the threads of a server whose ports stay open. */
+    private static void refuseFor(Executor executor, Reply reply) {
+        if (executor instanceof Workers pool && pool.isClosed()) {
+            reply.fail(Reason.CHANGING_ROLE.refusal("try again"));
+        } else {
             reply.fail(
                     ResponseCode.SYSTEM_BUSY,
                     "[OVERLOAD]system busy: too much work of this kind is queued, try again later");
