@@ -55,6 +55,11 @@ public final class ConsumerOffsets implements CommittedOffsets {
     private volatile DataVersion version = DataVersion.NONE;
     private volatile boolean changed;
 
+    /** The groups that may have what the journal lacks, unless {@link #isAnyTouched}. */
+    private final Set<String> touchedGroups = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isAnyTouched;
+
     /** Without offsets. */
     public ConsumerOffsets(QueueEnds queueEnds) {
         this.queueEnds = requireNonNull(queueEnds, "queueEnds");
@@ -100,7 +105,10 @@ public final class ConsumerOffsets implements CommittedOffsets {
         }
         CommitResult result = position.commit(offset, client, false);
         if (result == CommitResult.STORED) {
-            noteChange();
+            if (!touchedGroups.contains(group)) { // unlike adding, this takes no lock
+                touchedGroups.add(group);
+            }
+            markChanged();
         }
         return result;
     }
@@ -304,16 +312,36 @@ public final class ConsumerOffsets implements CommittedOffsets {
     /** The offsets of some positions. */
     List<OffsetRow> rows(Predicate<QueuePosition> isWanted) {
         List<OffsetRow> rows = new ArrayList<>();
-        byGroup.forEach(
-                (group, topics) ->
-                        topics.forEach(
-                                (topic, positions) -> {
-                                    List<OffsetRow.Cell> cells = cells(positions, isWanted);
-                                    if (!cells.isEmpty()) {
-                                        rows.add(new OffsetRow(topic, group, cells));
-                                    }
-                                }));
+        byGroup.keySet().forEach(group -> addRows(group, isWanted, rows));
         return rows;
+    }
+
+    /** The offsets that the journal lacks. It looks only at groups that have committed. Call under the lock of the journal. */
+    List<OffsetRow> unrecorded() {
+        if (isAnyTouched) {
+            isAnyTouched = false;
+            touchedGroups.addAll(byGroup.keySet());
+        }
+        List<OffsetRow> rows = new ArrayList<>();
+        for (String group : List.copyOf(touchedGroups)) {
+            touchedGroups.remove(group); // first: a commit that comes in between adds it again
+            addRows(group, QueuePosition::isUnrecorded, rows);
+        }
+        rows.forEach(it -> touchedGroups.add(it.group())); // the log may refuse them
+        return rows;
+    }
+
+    private void addRows(String group, Predicate<QueuePosition> isWanted, List<OffsetRow> rows) {
+        Map<String, TopicPositions> topics = byGroup.get(group);
+        if (topics != null) {
+            topics.forEach(
+                    (topic, positions) -> {
+                        List<OffsetRow.Cell> cells = cells(positions, isWanted);
+                        if (!cells.isEmpty()) {
+                            rows.add(new OffsetRow(topic, group, cells));
+                        }
+                    });
+        }
     }
 
     /**
@@ -355,7 +383,7 @@ public final class ConsumerOffsets implements CommittedOffsets {
                 corrections.add(
                         new OffsetCorrection(
                                 row.group(), row.topic(), queueId, cell.offset(), end));
-                changed = true;
+                noteChange();
             }
             topicPositions(row.group(), row.topic())
                     .findOrAdd(queueId)
@@ -366,6 +394,7 @@ public final class ConsumerOffsets implements CommittedOffsets {
     /** Notes that the journal has these offsets. */
     void recorded(List<OffsetRow> rows) {
         for (OffsetRow row : rows) {
+            touchedGroups.add(row.group()); // it may be further by now
             for (OffsetRow.Cell cell : row.cells()) {
                 QueuePosition position = position(row.group(), row.topic(), cell.queueId());
                 if (position != null) {
@@ -391,8 +420,13 @@ public final class ConsumerOffsets implements CommittedOffsets {
         version = before.next(0, nowMillis);
     }
 
-    /** Marks the table as changed. */
+    /** Marks the table as changed, in any of its groups. */
     void noteChange() {
+        isAnyTouched = true;
+        markChanged();
+    }
+
+    private void markChanged() {
         if (!changed) { // a read is cheaper than a write for all but the first change
             changed = true;
         }

@@ -53,7 +53,6 @@ public final class OffsetTable extends StateTable {
     private final Clock clock;
     private final Set<String> deletedQueues = ConcurrentHashMap.newKeySet();
     private final List<OffsetCorrection> corrections = new ArrayList<>();
-    private boolean mayHaveUnrecorded;
     private boolean isLoaded;
 
     /** @param knownGroups those that may have consumed here before */
@@ -164,15 +163,12 @@ public final class OffsetTable extends StateTable {
 
     private List<OffsetRow> unrecorded() {
         noteCommits();
-        List<OffsetRow> rows =
-                mayHaveUnrecorded ? offsets.rows(QueuePosition::isUnrecorded) : List.of();
-        mayHaveUnrecorded = !rows.isEmpty();
-        return rows;
+        return offsets.unrecorded();
     }
 
     private void noteCommits() {
         if (offsets.takeChanged(clock.millis())) {
-            journal.changeLocally(this, () -> mayHaveUnrecorded = true);
+            journal.changeLocally(this, () -> {});
         }
     }
 
@@ -248,10 +244,8 @@ public final class OffsetTable extends StateTable {
         if (!isLoaded) { // from this broker's own file
             queueIds(snapshot, UNFORWARDED)
                     .forEach(
-                            (key, ids) -> {
-                                offsets.recorded(List.of(OffsetRow.withoutOffsets(key, ids)));
-                                mayHaveUnrecorded = true;
-                            });
+                            (key, ids) ->
+                                    offsets.recorded(List.of(OffsetRow.withoutOffsets(key, ids))));
         }
     }
 
