@@ -493,6 +493,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     /** Stops a slave's features, but keeps the connections of its clients for the next term. */
     void leave() {
         keepsStore = true;
+        state.passOn();
         leaveStore(true);
     }
 

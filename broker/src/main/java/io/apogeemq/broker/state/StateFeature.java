@@ -15,6 +15,7 @@ public final class StateFeature {
 
     private final StateJournal journal;
     private final Confirmations confirmations;
+    private final StateThread thread;
     private final Holdings holdings = new Holdings();
     private final List<Runnable> batches = new ArrayList<>(); // complete before the start
 
@@ -41,9 +42,14 @@ public final class StateFeature {
         }
         Duration saveInterval =
                 live.values().duration(BrokerConfigKeys.FLUSH_CONSUMER_OFFSET_INTERVAL);
-        var thread = new StateThread(host, journal, saveInterval, batches);
+        thread = new StateThread(host, journal, saveInterval, batches);
         host.onStart(thread::start);
         host.onStop("tables", thread);
+    }
+
+    /** The next role goes on with these tables. Sends wait for it, so large files are not written first. */
+    public void passOn() {
+        thread.passOn();
     }
 
     public StateJournal journal() {

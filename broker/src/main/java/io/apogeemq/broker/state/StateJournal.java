@@ -432,6 +432,11 @@ public final class StateJournal {
         save(TableFile::endRound);
     }
 
+    /** The same, but large tables wait for the next role, which takes this journal over. */
+    void saveUrgent() {
+        save(TableFile::isUrgent);
+    }
+
     /** Whether {@link #saveAll} would spare a start more than a few records. */
     boolean hasLongReplay() {
         return read(() -> files.stream().anyMatch(TableFile::hasLongReplay));

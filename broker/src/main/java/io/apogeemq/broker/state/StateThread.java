@@ -39,6 +39,7 @@ final class StateThread implements AutoCloseable {
     private final List<Runnable> batches;
     private volatile boolean isStarted;
     private volatile boolean isHurried;
+    private volatile boolean isPassedOn;
     private long savedNanos; // confined to state
     private long stampedNanos; // the same
 
@@ -102,13 +103,21 @@ final class StateThread implements AutoCloseable {
         failures.warn(log, "tables can't be saved, will retry", e);
     }
 
+    void passOn() {
+        isPassedOn = true;
+    }
+
     /** Writes all files, so that a broker without the journal could go on. Call when nothing changes tables any more. */
     @Override
     public void close() {
         thread.close();
         if (isStarted) {
             journal.end();
-            journal.save();
+            if (isPassedOn) {
+                journal.saveUrgent();
+            } else {
+                journal.save();
+            }
         }
     }
 }

@@ -194,6 +194,11 @@ final class TableFile {
                 && (++roundsWaited >= MOST_ROUNDS || isCheaperThanReplay());
     }
 
+    /** Whether its changes are quickly written, or no replay would bring them back. */
+    boolean isUrgent() {
+        return isChanged() && (savedRevision < localRevision || file.bytes() <= SMALL_FILE_BYTES);
+    }
+
     boolean isWorthStamping() {
         return isStampBehind() && isWorthWriting() && isCheaperThanReplay();
     }
