@@ -7,8 +7,10 @@ import io.apogeemq.broker.replication.member.BrokerCalls;
 import io.apogeemq.broker.replication.member.Marks;
 import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
+import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * One attempt to follow another broker: compares the logs, and connects.
@@ -33,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class MasterLink implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration PROMOTION_POLL = Duration.ofMillis(25);
 
     private final BrokerIdentity identity;
     private final MessageStore store;
@@ -120,17 +124,18 @@ final class MasterLink implements AutoCloseable {
                         end,
                         isAtEnd);
         Response response =
-                calls.call(
-                        master.address(),
-                        RemotingCommand.request(
-                                standbySite.isPresent()
-                                        ? RequestCode.ATTACH_STANDBY
-                                        : RequestCode.ATTACH_REPLICA,
-                                out -> {
-                                    header.write(out);
-                                    standbySite.ifPresent(it -> it.write(out));
-                                },
-                                Marks.write(marks)));
+                callWhenItLeads(
+                        calls,
+                        () ->
+                                RemotingCommand.request(
+                                        standbySite.isPresent()
+                                                ? RequestCode.ATTACH_STANDBY
+                                                : RequestCode.ATTACH_REPLICA,
+                                        out -> {
+                                            header.write(out);
+                                            standbySite.ifPresent(it -> it.write(out));
+                                        },
+                                        Marks.write(marks)));
         isMasterOurs = !response.isUnsupported();
         if (!isMasterOurs && standbySite.isPresent()) {
             throw new IOException(
@@ -156,6 +161,24 @@ final class MasterLink implements AutoCloseable {
         coldStart = response.fields().longOr(LogEpochs.COLD_START, LogEpochs.NO_COLD_START);
         asksToDiscard = response.fields().booleanOr(Standbys.DISCARD_FIELD, false);
         return answer;
+    }
+
+    /** An elected master may still be taking its role. Sends wait for this slave, so it asks often, and keeps the connection. */
+    private Response callWhenItLeads(BrokerCalls calls, Supplier<RemotingCommand> request)
+            throws IOException {
+        Deadline deadline =
+                Deadline.after(epochs.isPresent() ? TIMEOUT : Duration.ZERO, machine.clock());
+        while (true) {
+            Response response = calls.call(master.address(), request.get());
+            boolean isEarly =
+                    !response.isSuccess()
+                            && (Replication.IS_SLAVE_TOO.equals(response.remark())
+                                    || Reason.CHANGING_ROLE.begins(response.remark()));
+            if (!isEarly || deadline.hasPassed()) {
+                return response;
+            }
+            machine.clock().awaitEnd(closed, PROMOTION_POLL);
+        }
     }
 
     /** The master has deleted its log below this offset. */

@@ -46,6 +46,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Replication implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Replication.class);
+    static final String IS_SLAVE_TOO =
+            "this broker is a slave too, only a master can fetch its log";
+
     private static final String TASK = "ha-accept";
 
     private static final int MAX_CONNECTIONS = 32;
@@ -390,8 +393,7 @@ public final class Replication implements AutoCloseable {
     private void requireMember(AttachReplicaRequestHeader header) {
         if (identity.brokerId() != MASTER_ID && header.brokerId() != MASTER_ID) {
             throw new RequestRefused( // a slave would cut its log to the end of this one
-                    ResponseCode.SYSTEM_ERROR,
-                    "this broker is a slave too, only a master can fetch its log");
+                    ResponseCode.SYSTEM_ERROR, IS_SLAVE_TOO);
         }
         if (header.masterEpoch() != epoch) { // the log of another term would cut the wrong records
             throw new RequestRefused(
