@@ -98,6 +98,11 @@ public final class BoundedExecutor implements Workers {
     }
 
     @Override
+    public boolean isClosed() {
+        return pool.isShutdown();
+    }
+
+    @Override
     public void close() {
         pool.shutdown();
         try {
