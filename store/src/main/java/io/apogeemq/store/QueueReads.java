@@ -18,6 +18,8 @@ import io.apogeemq.store.read.QueueRead;
 import io.apogeemq.store.read.QueueRead.Later;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -78,9 +80,9 @@ final class QueueReads {
     }
 
     SortedMap<String, Integer> queueCounts() {
-        SortedMap<String, Integer> counts = new TreeMap<>();
+        Map<String, Integer> counts = new HashMap<>();
         queues.forEach(queue -> counts.merge(queue.topic(), queue.queueId() + 1, Math::max));
-        return counts;
+        return new TreeMap<>(counts);
     }
 
     long physicalOffset(String topic, int queueId, long queueOffset) {

@@ -98,6 +98,9 @@ public final class ConsumerGroup {
 
     /** A subscription that wants all that any member wants of a topic, or null if none has one. */
     public SubscriptionData widestOrNull(String topic) {
+        if (members.size() < 2) {
+            return subscriptions.get(topic);
+        }
         List<SubscriptionData> all =
                 members.values().stream()
                         .map(it -> it.subscriptions().get(topic))

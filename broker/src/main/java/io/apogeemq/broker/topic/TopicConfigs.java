@@ -137,7 +137,9 @@ public final class TopicConfigs extends StateTable {
 
     /** See {@link TopicDependent#mirroredBelow}. */
     public List<Long> mirroredBelow(String topic) {
-        return dependents.stream().flatMap(it -> it.mirroredBelow(topic).stream()).toList();
+        List<Long> all = new ArrayList<>();
+        dependents.forEach(it -> all.addAll(it.mirroredBelow(topic)));
+        return all;
     }
 
     /** All topics, at least as new as the version that comes with them. */

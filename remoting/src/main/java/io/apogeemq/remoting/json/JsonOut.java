@@ -216,30 +216,22 @@ public final class JsonOut {
 
     private void quote(String value) {
         text.append('"');
-        int plain = 0;
-        while (plain < value.length() && isPlain(value.charAt(plain))) {
-            plain++;
-        }
-        text.append(value.substring(0, plain)); // usually all of it, which is one copy
-        for (int i = plain; i < value.length(); i++) {
+        int plainFrom = 0; // the JDK copies only a whole string at once
+        for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
-            if (c == '"' || c == '\\') {
-                text.append('\\').append(c);
-            } else if (isPlain(c)) {
-                text.append(c);
-            } else {
+            if (c < ' ' || c >= 0x7F || c == '"' || c == '\\') {
+                text.append(value.substring(plainFrom, i));
                 escape(c);
+                plainFrom = i + 1;
             }
         }
+        text.append(value.substring(plainFrom));
         text.append('"');
-    }
-
-    private static boolean isPlain(char c) {
-        return c >= ' ' && c < 0x7F && c != '"' && c != '\\';
     }
 
     private void escape(char c) {
         switch (c) {
+            case '"', '\\' -> text.append('\\').append(c);
             case '\n' -> text.append("\\n");
             case '\r' -> text.append("\\r");
             case '\t' -> text.append("\\t");
