@@ -83,6 +83,29 @@ public enum Application {
                     Stream.concat(javaOptions.stream(), Stream.of(option)).toList());
         }
 
+        /** Starts a program of the tests that makes much traffic. */
+        OsProcess run(Class<?> main, Path folder, List<String> arguments) {
+            List<String> command =
+                    QuickJvm.command(
+                            "-Xmx768m",
+                            "-XX:TieredStopAtLevel=4", // only the second compiler makes TLS fast
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            main.getName());
+            command.addAll(arguments);
+            command.addAll(1, javaOptions);
+            command.addAll(0, host.launcher());
+            return OsProcess.start(main.getSimpleName(), folder, userVariables(), command);
+        }
+
+        private Map<String, String> userVariables() {
+            return Map.of(
+                    Credentials.ACCESS_KEY_VARIABLE,
+                    user.accessKey(),
+                    Credentials.SECRET_KEY_VARIABLE,
+                    user.secretKey());
+        }
+
         /** With the addresses of the first nodes only. */
         Site first(int nodes) {
             UnaryOperator<String> cut =
@@ -203,11 +226,8 @@ public enum Application {
         }
         command.addAll(1, site.javaOptions);
         command.addAll(0, site.host.launcher());
-        Map<String, String> user =
-                Map.of(
-                        Credentials.ACCESS_KEY_VARIABLE, site.user.accessKey(),
-                        Credentials.SECRET_KEY_VARIABLE, site.user.secretKey());
-        OsProcess process = OsProcess.start("ours", diary.getParent(), user, command);
+        OsProcess process =
+                OsProcess.start("ours", diary.getParent(), site.userVariables(), command);
         Runnable stop =
                 () -> {
                     process.writeLine("stop");

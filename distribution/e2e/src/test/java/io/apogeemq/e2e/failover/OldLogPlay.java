@@ -3,10 +3,8 @@ package io.apogeemq.e2e.failover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.node.ClusterPlan;
-import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.Awaitility;
 
 /**
  * Three nodes whose set {@code broker-a} has a cold log of a given size. Its master is killed, and then
@@ -70,7 +67,7 @@ final class OldLogPlay implements AutoCloseable {
         if (mib > 0) {
             announce("writing " + mib + " MiB");
             OldLogWriter.run(site, folder, mib);
-            awaitWhole();
+            nodes.awaitWhole();
         }
         long waiting = waitingTimers();
         assertTrue(waiting >= mib, "only " + waiting + " timers wait");
@@ -80,7 +77,7 @@ final class OldLogPlay implements AutoCloseable {
         long cached = cachedBytes();
 
         step("kill-" + MASTER, () -> nodes.process(MASTER).kill());
-        step("return-" + MASTER, () -> bringBack(MASTER));
+        step("return-" + MASTER, () -> nodes.bringBack(MASTER));
         // The master comes last, since a successor that has not restarted doubles its wait.
         for (String node : List.of("mq2", "mq3", MASTER)) {
             nodes.mqadmin("checkNodes --wait 240 --stop " + node);
@@ -88,7 +85,7 @@ final class OldLogPlay implements AutoCloseable {
         }
         traffic.finish(group -> true);
 
-        awaitWhole();
+        nodes.awaitWhole();
         assertEquals(waiting, waitingTimers(), "timers that wait");
         if (mib > 0) {
             nodes.awaitAnswer("transactionList" + AT_MASTER, 0, OldLogWriter.ABSENT_PRODUCERS);
@@ -103,7 +100,7 @@ final class OldLogPlay implements AutoCloseable {
         nodes.configure(Map.of("clientRouteInterval", "" + ROUTE_INTERVAL.toMillis()));
         nodes.configure(Application.QUICK_CHECKS);
         nodes.names().forEach(nodes::start);
-        awaitWhole();
+        nodes.awaitWhole();
         String prefix = Application.TIMED.prefix();
         nodes.mqadmin("updateTopic -r 1 -w 1 -t " + prefix + "spread");
         List<String> topics =
@@ -131,8 +128,8 @@ final class OldLogPlay implements AutoCloseable {
                 "getControllerMetaData -a " + ClusterPlan.controllerOf("mq2"),
                 0,
                 "LeaderAddress\tmq");
-        bringBack(MASTER);
-        awaitWhole();
+        nodes.bringBack(MASTER);
+        nodes.awaitWhole();
         announce("the start has read " + ((readBytes() - before) >> 20) + " MiB");
     }
 
@@ -161,23 +158,7 @@ final class OldLogPlay implements AutoCloseable {
 
     private void restart(String node) {
         nodes.stop(node);
-        bringBack(node);
-    }
-
-    /** Waits until the node leads. Polling with {@code mqadmin} would take the cores from the hand-over. */
-    private void bringBack(String node) {
-        long terms = nodes.termsAsMaster(node);
-        nodes.start(node);
-        Awaitility.await(node + " leads again")
-                .atMost(Duration.ofMinutes(10))
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(500))
-                .until(() -> nodes.termsAsMaster(node) > terms);
-    }
-
-    private void awaitWhole() {
-        nodes.mqadmin("checkNodes --wait 240");
-        Deadline.await(nodes::doesEachLeadOneSet, () -> nodes.mqadmin("clusterList"));
+        nodes.bringBack(node);
     }
 
     /** Linux adds what a process has read to its parent when it ends. Our tools read next to nothing. */
@@ -219,8 +200,6 @@ final class OldLogPlay implements AutoCloseable {
     public void close() throws IOException {
         traffic.close();
         nodes.close();
-        for (String node : nodes.names()) {
-            StoreFiles.onDisk().deleteTree(folder.resolve("cluster/" + node + "/data"));
-        }
+        nodes.deleteData();
     }
 }

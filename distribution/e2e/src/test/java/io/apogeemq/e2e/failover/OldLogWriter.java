@@ -6,19 +6,16 @@ import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
-import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.OsProcess;
-import io.apogeemq.e2e.QuickJvm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -56,22 +53,8 @@ final class OldLogWriter {
 
     /** Returns when everything that is due has been consumed. */
     static void run(Application.Site site, Path folder, int mib) {
-        List<String> command =
-                QuickJvm.command(
-                        "-Xmx256m",
-                        "-XX:TieredStopAtLevel=4", // only the second compiler makes TLS fast
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        OldLogWriter.class.getName(),
-                        site.nameServers(),
-                        Integer.toString(mib));
-        command.addAll(1, site.javaOptions());
-        command.addAll(0, site.host().launcher());
-        Map<String, String> user =
-                Map.of(
-                        Credentials.ACCESS_KEY_VARIABLE, site.user().accessKey(),
-                        Credentials.SECRET_KEY_VARIABLE, site.user().secretKey());
-        try (OsProcess writer = OsProcess.start("writer", folder, user, command)) {
+        try (OsProcess writer =
+                site.run(OldLogWriter.class, folder, List.of(site.nameServers(), "" + mib))) {
             writer.awaitExit(Duration.ofMinutes(20));
             ThreeNodes.expectSuccess(writer);
         }

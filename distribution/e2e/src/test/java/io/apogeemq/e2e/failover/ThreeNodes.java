@@ -11,6 +11,7 @@ import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -27,6 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** The cluster of {@code initCluster}. Confined to the test's thread. */
 public final class ThreeNodes implements AutoCloseable {
@@ -44,6 +46,7 @@ public final class ThreeNodes implements AutoCloseable {
     private final List<String> founders;
     private final Map<String, OsProcess> running = new HashMap<>();
     private Install tools;
+    private String optionsOfNodes = "";
 
     /** @param desk where the tools run */
     ThreeNodes(Path folder, Host desk, Map<String, Host> hosts) throws IOException {
@@ -164,6 +167,11 @@ public final class ThreeNodes implements AutoCloseable {
         Files.write(folder.resolve("cluster/" + node + "/node.conf"), lines, APPEND);
     }
 
+    /** Nodes that start from now on have these options of the JVM, and as many io threads as they choose. */
+    void runWithDefaultsAnd(String javaOptions) {
+        optionsOfNodes = javaOptions;
+    }
+
     public void start(String node) {
         start(node, Install.shared());
     }
@@ -182,13 +190,19 @@ public final class ThreeNodes implements AutoCloseable {
 
     /** How often a broker of the node has become the master, by its log. */
     long termsAsMaster(String node) {
+        return logLines(node, "this broker is the master now").size();
+    }
+
+    /** Those of all nodes that have this text. */
+    List<String> logLines(String text) {
+        return names().stream().flatMap(it -> logLines(it, text).stream()).toList();
+    }
+
+    private List<String> logLines(String node, String text) {
         Path log = folder.resolve("cluster/" + node + "/logs/node.log");
-        try {
-            return !Files.exists(log)
-                    ? 0
-                    : Files.readAllLines(log, ISO_8859_1).stream()
-                            .filter(it -> it.contains("this broker is the master now"))
-                            .count();
+        try (Stream<String> lines =
+                Files.exists(log) ? Files.lines(log, ISO_8859_1) : Stream.empty()) {
+            return lines.filter(it -> it.contains(text)).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -200,6 +214,22 @@ public final class ThreeNodes implements AutoCloseable {
         return sets.stream()
                 .map(set -> set.brokerName() + " 0 " + set.address(set.preferredNode()))
                 .allMatch(brokers::contains);
+    }
+
+    /** Waits until the node leads. Polling with {@code mqadmin} would take the cores from the hand-over. */
+    void bringBack(String node) {
+        long terms = termsAsMaster(node);
+        start(node);
+        Awaitility.await(node + " leads again")
+                .atMost(Duration.ofMinutes(10))
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(500))
+                .until(() -> termsAsMaster(node) > terms);
+    }
+
+    void awaitWhole() {
+        mqadmin("checkNodes --wait 240");
+        Deadline.await(this::doesEachLeadOneSet, () -> mqadmin("clusterList"));
     }
 
     public void stop(String node) {
@@ -280,7 +310,7 @@ public final class ThreeNodes implements AutoCloseable {
         }
     }
 
-    private OsProcess beginMqadmin(String command) {
+    OsProcess beginMqadmin(String command) {
         return run(desk, tools, "mqadmin", "--context cluster/admin " + command);
     }
 
@@ -288,7 +318,12 @@ public final class ThreeNodes implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(host.command("sh", install.script(script).toString()));
         command.addAll(List.of(arguments.split(" ")));
-        return OsProcess.start(script, folder, environment(folder), command);
+        Map<String, String> variables = new HashMap<>(environment(folder));
+        if (script.equals("mqnode") && !optionsOfNodes.isEmpty()) {
+            variables.remove("APOGEE_IO_THREADS");
+            variables.put("JAVA_OPT_EXT", optionsOfNodes);
+        }
+        return OsProcess.start(script, folder, variables, command);
     }
 
     /**
@@ -307,6 +342,12 @@ public final class ThreeNodes implements AutoCloseable {
         try (process) {
             assertEquals(0, process.awaitExit(Deadline.LONG.multipliedBy(3)), process::toString);
             return String.join("\n", process.out());
+        }
+    }
+
+    void deleteData() throws IOException {
+        for (String node : names()) {
+            StoreFiles.onDisk().deleteTree(folder.resolve("cluster/" + node + "/data"));
         }
     }
 
