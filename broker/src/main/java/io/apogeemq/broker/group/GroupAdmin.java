@@ -69,6 +69,9 @@ final class GroupAdmin {
 
     private static final Logger log = LoggerFactory.getLogger(GroupAdmin.class);
 
+    /** A line for each group of a longer list would push other lines out of the log. */
+    private static final int MOST_LOGGED = 10;
+
     private final GroupConfigs groups;
     private final Confirmations confirmations;
     private final Holdings holdings;
@@ -192,7 +195,11 @@ final class GroupAdmin {
             GroupAttributes.warnings(group.attributes())
                     .forEach(it -> log.warn("{} group={}", it, group.groupName()));
         }
-        updated.forEach(group -> log.info("group settings changed settings={}", group));
+        if (updated.size() <= MOST_LOGGED) {
+            updated.forEach(group -> log.info("group settings changed settings={}", group));
+        } else {
+            log.info("groups set by an administrator count={}", updated.size());
+        }
     }
 
     /** Attributes arrive as changes: {@code +key} sets, {@code -key} removes. */
