@@ -59,7 +59,7 @@ public final class DeleteSubGroup {
                                     + " success.");
                 });
         if (!clusterName.isEmpty()) { // with a single broker, the others keep the topics and routes
-            deletion.deleteRoutes(clusterName);
+            deletion.deleteRoutes(clusterName, call::warn);
         }
         targets.finish(call, json -> before.write(json.member("groupName", group)));
         before.warnIfAbsent(call, "group '" + group + "'; 'mqadmin groupList' lists the names");

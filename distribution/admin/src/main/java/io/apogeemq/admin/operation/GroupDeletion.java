@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Deletes a consumer group with its retry and dead-letter topics. Deleting a missing group succeeds.
@@ -51,10 +52,10 @@ public final class GroupDeletion {
     }
 
     /** Call after all masters of the cluster. */
-    public void deleteRoutes(String clusterName) {
+    public void deleteRoutes(String clusterName, Consumer<String> warnings) {
         ownTopics.stream()
                 .filter(topic -> !kept.contains(topic))
-                .forEach(topic -> admin.topics().deleteRoute(clusterName, topic));
+                .forEach(topic -> TopicDeletion.deleteRoute(admin, clusterName, topic, warnings));
     }
 
     /** The retry topic of "a_b" may hold what the group "a" has yet to pop of the topic "b". */

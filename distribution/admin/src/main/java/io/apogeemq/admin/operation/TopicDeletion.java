@@ -1,6 +1,10 @@
 package io.apogeemq.admin.operation;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.ServerUnreachableException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Deletes a topic on the masters of a cluster and on all NameServers. */
 public final class TopicDeletion {
@@ -16,10 +20,32 @@ public final class TopicDeletion {
             Change change,
             String topic,
             String clusterName,
-            Runnable afterBrokers) {
+            Runnable afterBrokers,
+            Consumer<String> warnings) {
         change.each(address -> admin.topics().delete(address, topic));
         change.requireAll();
         afterBrokers.run();
-        admin.topics().deleteRoute(clusterName, topic);
+        deleteRoute(admin, clusterName, topic, warnings);
+    }
+
+    /** One NameServer that answers is enough, because one that starts gets its routes from the brokers. */
+    static void deleteRoute(
+            AdminClient admin, String clusterName, String topic, Consumer<String> warnings) {
+        try {
+            admin.topics().deleteRoute(clusterName, topic);
+        } catch (ServerUnreachableException first) {
+            List<Throwable> failures =
+                    Stream.concat(Stream.of(first), Stream.of(first.getSuppressed())).toList();
+            if (failures.size() >= admin.nameServers().addresses().size()
+                    || !failures.stream().allMatch(ServerUnreachableException.class::isInstance)) {
+                throw first;
+            }
+            for (Throwable failure : failures) {
+                warnings.accept(
+                        "NameServer %s does not answer; if it lists topic '%s' when it is back, delete that again"
+                                .formatted(
+                                        ((ServerUnreachableException) failure).address(), topic));
+            }
+        }
     }
 }

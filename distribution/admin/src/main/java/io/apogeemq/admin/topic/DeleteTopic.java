@@ -32,7 +32,8 @@ public final class DeleteTopic {
         Existence before =
                 Existence.on(
                         change, it -> call.admin().cluster().contents(it).topic(topic).isPresent());
-        TopicDeletion.delete(call.admin(), change, topic, clusterName, () -> call.line(deleted));
+        TopicDeletion.delete(
+                call.admin(), change, topic, clusterName, () -> call.line(deleted), call::warn);
         call.answerMembers(
                 json ->
                         before.write(

@@ -29,9 +29,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates, edits and deletes consumer groups. */
 public final class GroupChanges {
+    private static final Logger log = LoggerFactory.getLogger(GroupChanges.class);
+
     /** Settings of a group, named as mqadmin updateSubGroup has them. What is absent stays as it is. */
     public record Settings(
             Optional<Boolean> consumeEnable,
@@ -195,7 +199,7 @@ public final class GroupChanges {
         directory.forget();
         List<String> warnings = new ArrayList<>(done.warnings());
         try {
-            Changes.clusters(masters).forEach(deletion::deleteRoutes);
+            Changes.clusters(masters).forEach(it -> deletion.deleteRoutes(it, log::warn));
         } catch (MqException e) { // the group is gone all the same
             warnings.add(e.getMessage());
         }

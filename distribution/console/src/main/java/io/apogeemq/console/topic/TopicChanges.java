@@ -28,9 +28,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates and deletes topics. */
 public final class TopicChanges {
+    private static final Logger log = LoggerFactory.getLogger(TopicChanges.class);
 
     /** How many replica sets get a new topic. */
     public enum ReplicaSets {
@@ -187,7 +190,7 @@ public final class TopicChanges {
         List<String> addresses = new ArrayList<>();
         for (String cluster : brokers.stream().map(BrokerData::cluster).distinct().toList()) {
             var change = new Change(admin.cluster().masters(cluster));
-            TopicDeletion.delete(admin, change, topic, cluster, () -> {});
+            TopicDeletion.delete(admin, change, topic, cluster, () -> {}, log::warn);
             addresses.addAll(change.addresses());
         }
         directory.amend(all -> all.without(topic));
