@@ -1,6 +1,7 @@
 package io.apogeemq.admin;
 
 import io.apogeemq.admin.census.Census;
+import io.apogeemq.admin.census.GoneSets;
 import io.apogeemq.admin.operation.Change;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.ErrorCategory;
@@ -162,6 +163,27 @@ public final class Targets extends Change {
                             + census.problem());
         }
         return census;
+    }
+
+    /** For a command whose output and exit code must stay as in Apache's tool. */
+    public static void warnOfGoneSets(Invocation call, Optional<String> clusterName) {
+        var admin = call.admin();
+        List<BrokerNode> registered;
+        try {
+            registered = admin.cluster().brokers();
+        } catch (MqException e) {
+            return; // the user may have only the rights for its own group
+        }
+        List<String> gone =
+                GoneSets.ask(
+                        admin.connections(),
+                        call.fanout(),
+                        admin.nameServers().addresses(),
+                        registered,
+                        it -> clusterName.map(it::equals).orElse(true));
+        for (String set : gone) {
+            call.warn("the figures may be incomplete: replica set '" + set + "' is down");
+        }
     }
 
     /** As {@link Census#await}. A slow command counts again when it {@linkplain #finish finishes}. */

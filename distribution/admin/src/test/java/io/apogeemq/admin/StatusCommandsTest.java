@@ -61,6 +61,17 @@ class StatusCommandsTest {
                             .replaceAll("\\s+", " "),
                     ".* has at least 1 open dead letter .* The figures of broker-b are missing.*");
             cluster.assertFails(1, "incomplete: replica set 'broker-b'", "groupList");
+            for (String line :
+                    List.of("consumerProgress", "consumerProgress -g billing", "statsAll")) {
+                cluster.assertFails(0, "may be incomplete: replica set 'broker-b'", line);
+            }
+            assertLines(cluster.run("consumerProgress -g billing").out(), "Consume Diff Total: 1");
+            assertLines(
+                    cluster.run("explainConsumer -g billing").out().replaceAll("\\s+", " "),
+                    ".*at least 1 .* The figures of broker-b are missing.*");
+
+            cluster.run("wipeWritePerm -b broker-b").assertSucceeded();
+            cluster.done("statsAll");
         }
     }
 

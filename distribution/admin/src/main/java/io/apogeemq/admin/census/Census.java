@@ -257,7 +257,7 @@ public record Census(
         return clusters;
     }
 
-    private static Stream<String> retiredAt(GoneBrokers told) {
+    static Stream<String> retiredAt(GoneBrokers told) {
         return told.knowsRetired()
                 ? told.retired().stream()
                 : told.names().stream()

@@ -3,6 +3,7 @@ package io.apogeemq.admin.cluster;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.census.TopicReaders;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.client.admin.AdminClient;
@@ -57,6 +58,7 @@ public final class StatsAll {
             rows.removeIf(row -> row.inDay == 0 && row.outDay == 0);
         }
         call.answerMembers(json -> json.objects("topics", rows), out -> print(out, rows));
+        Targets.warnOfGoneSets(call, Optional.empty());
     }
 
     private static void print(PrintStream out, List<Row> rows) {

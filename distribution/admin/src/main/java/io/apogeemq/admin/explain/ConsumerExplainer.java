@@ -1,5 +1,6 @@
 package io.apogeemq.admin.explain;
 
+import io.apogeemq.admin.census.GoneSets;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
@@ -89,11 +90,18 @@ public final class ConsumerExplainer {
             GroupFacts facts =
                     new GroupSurvey(connections, fanout, group, patience).gather(registry);
             CHECKS.forEach(check -> check.run(facts, findings));
+            List<String> gone =
+                    GoneSets.ask(
+                            connections,
+                            fanout,
+                            registry.reachable(),
+                            registry.brokers(),
+                            facts::isInCluster);
             findings.markPartial(
-                    facts.setsWithout(BrokerView::lag),
+                    facts.setsWithout(BrokerView::lag, gone),
                     Set.of(Kind.NO_MEMBER, Kind.PAUSED, Kind.TOO_SLOW));
             findings.markPartial(
-                    facts.setsWithout(BrokerView::inspection),
+                    facts.setsWithout(BrokerView::inspection, gone),
                     Set.of(Kind.OPEN_DEAD_LETTERS, Kind.SET_ASIDE));
         }
         if (findings.count(Kind.NO_BROKER) + findings.count(Kind.BROKER_UNREACHABLE) > 0

@@ -94,11 +94,16 @@ record GroupFacts(
     }
 
     /** The replica sets that have not given one of the answers. */
-    List<String> setsWithout(Function<BrokerView, Asked<?>> part) {
-        return brokers.stream()
-                .filter(it -> part.apply(it).answer().isEmpty())
-                .map(it -> it.node().brokerName())
-                .toList();
+    List<String> setsWithout(Function<BrokerView, Asked<?>> part, List<String> gone) {
+        Stream<String> silent =
+                brokers.stream()
+                        .filter(it -> part.apply(it).answer().isEmpty())
+                        .map(it -> it.node().brokerName());
+        return Stream.concat(silent, gone.stream()).toList();
+    }
+
+    boolean isInCluster(String cluster) {
+        return brokers.stream().anyMatch(it -> it.node().cluster().equals(cluster));
     }
 
     boolean isBroadcasting() {

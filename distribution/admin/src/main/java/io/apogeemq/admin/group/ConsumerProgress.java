@@ -4,6 +4,7 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.census.BrokerBacklog;
 import io.apogeemq.client.admin.Backlog;
 import io.apogeemq.client.admin.Groups;
@@ -47,12 +48,14 @@ public final class ConsumerProgress {
         } else {
             runOverview(call);
         }
+        Targets.warnOfGoneSets(call, call.arguments().text("cluster"));
     }
 
     private static void runOne(Invocation call, String group) {
         Groups groups = call.admin().groups();
         LagReport report = report(call, group);
         if (report.topics().isEmpty()) {
+            Targets.warnOfGoneSets(call, call.arguments().text("cluster"));
             throw new CommandFailed(
                     "group '"
                             + group
