@@ -77,6 +77,7 @@ public final class StateJournal {
     private volatile BooleanSupplier isResigning = () -> false;
 
     private boolean isHandingOver;
+    private boolean wasBatchRefused; // the last one
     private volatile boolean hasEndedBatches; // a new role resets it without the lock
     private long oldestLoadedStamp = Long.MAX_VALUE;
     private HostAddress host;
@@ -204,8 +205,10 @@ public final class StateJournal {
                     .forEach(file -> file.changedAt(start));
             files.forEach(file -> file.apply(List.of(), start, end));
             files.forEach(file -> file.passed(entries.size()));
+            wasBatchRefused = false;
             return true;
         } catch (RequestRefused e) {
+            wasBatchRefused = true;
             return false;
         }
     }
@@ -429,7 +432,11 @@ public final class StateJournal {
 
     /** The same, but large tables wait until that is worth its cost. */
     void saveDue() {
-        save(TableFile::endRound);
+        save(this::endRound);
+    }
+
+    private boolean endRound(TableFile file) {
+        return file.endRound(isLeading() && !wasBatchRefused);
     }
 
     /** The same, but large tables wait for the next role, which takes this journal over. */
@@ -444,7 +451,7 @@ public final class StateJournal {
 
     /** Also moves the stamps of unchanged tables, so that a start has little to replay. */
     void saveAll() {
-        save(file -> file.endRound() || file.isWorthStamping());
+        save(file -> endRound(file) || file.isWorthStamping());
     }
 
     private void save(Predicate<TableFile> isDue) {

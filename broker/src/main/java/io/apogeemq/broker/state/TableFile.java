@@ -187,8 +187,15 @@ final class TableFile {
         return file.bytes() - SMALL_FILE_BYTES <= replayCost * BYTES_PER_ROW;
     }
 
-    /** Counts a periodic round; returns whether it should write the changes. */
-    boolean endRound() {
+    /**
+     * Counts a periodic round; returns whether it should write the changes.
+     *
+     * @param isRecording whether the log takes batches; if not, only the file can keep local changes
+     */
+    boolean endRound(boolean isRecording) {
+        if (!isRecording && savedRevision < localRevision) {
+            return true;
+        }
         return isChanged()
                 && isWorthWriting()
                 && (++roundsWaited >= MOST_ROUNDS || isCheaperThanReplay());

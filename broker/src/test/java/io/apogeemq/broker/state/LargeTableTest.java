@@ -3,6 +3,7 @@ package io.apogeemq.broker.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.common.Live;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import java.nio.file.Path;
@@ -53,6 +54,19 @@ class LargeTableTest {
             }
 
             assertEquals(1, table.snapshots);
+        }
+    }
+
+    @Test
+    void aSlaveWritesItsOwnChangesOfALargeFileInEachRound() {
+        try (var fixture = new JournalFixture(folder)) {
+            var slave = new StateJournal(fixture.store(), folder, Clock.SYSTEM);
+            Large table = slave.open(new Large(0, 1 << 20));
+
+            slave.changeLocally(table, () -> {});
+            slave.saveDue();
+
+            assertEquals(1 + 1, table.snapshots);
         }
     }
 
