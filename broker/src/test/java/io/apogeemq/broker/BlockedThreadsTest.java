@@ -122,6 +122,23 @@ class BlockedThreadsTest {
     }
 
     @Test
+    void theEndOfARoleDoesNotWaitForQueuedReads() {
+        blockers.get("cold-read").run();
+        var queued = pull(0);
+        assertEquals(ResponseCode.PULL_NOT_FOUND, pull(1).join().code());
+
+        Workers pool = pools.get("cold-read");
+        var closing = CompletableFuture.runAsync(pool::close);
+        while (pool.tryExecute(() -> {})) {
+            pull(1).join();
+        }
+        released.complete(null);
+        closing.join();
+
+        assertEquals(ResponseCode.PULL_RETRY_IMMEDIATELY, queued.join().code());
+    }
+
+    @Test
     void theBudgetStillLimitsThePullsThatWaitForTheDisk() {
         blockers.get("cold-read").run();
         budget.setLimit(Holding.WAITING_PULLS, 64 << 10);

@@ -14,6 +14,7 @@ import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.LogTruncation;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.subscription.Sieve;
+import io.apogeemq.common.concurrent.Workers;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.Retention;
 import io.apogeemq.remoting.access.Rights;
@@ -33,7 +34,6 @@ import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -71,7 +71,7 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
     private final UnorderedReads unordered;
     private final LongPollTable longPolls;
     private final PullDismissal dismissal;
-    private final Executor coldRead;
+    private final Workers coldRead;
     private final GroupConfigs groups;
     private final ReadQuotas quotas;
     private final LongAdder throttled = new LongAdder();
@@ -546,6 +546,10 @@ public final class PullProcessor implements RequestProcessor, LongPollTable.Cont
         public void readBlocking() {
             if (!pull.reply().connection().isOpen()) { // its wait may have been long
                 abandon(pull);
+                return;
+            }
+            if (coldRead.isClosed()) { // the next role would wait for thousands of reads
+                pull.reply().send(PullReply.nothing(pull, askAgain(pull.read())));
                 return;
             }
             Pull now = readmittedOrNull(pull);
