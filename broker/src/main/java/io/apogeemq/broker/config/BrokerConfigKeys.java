@@ -178,7 +178,8 @@ public final class BrokerConfigKeys {
             ConfigKey.duration("flushConsumerOffsetInterval", TimeUnit.MILLISECONDS)
                     .defaultsTo(5_000)
                     .range(1, Long.MAX_VALUE)
-                    .means("how often consumer offsets are written to disk")
+                    .means(
+                            "how often consumer offsets are written to their file; one above 64 KiB may wait 12 times as long for changes that are in the log")
                     .build();
 
     // sending and pulling
