@@ -117,8 +117,8 @@ final class Company implements AutoCloseable {
                 "createUser --passwordFile teams.secret -u " + name,
                 "consumerProgress",
                 "deleteTopic -t " + name,
-                "deleteSubGroup -g " + name,
-                "deleteUser -u " + name);
+                "deleteSubGroup -c DefaultCluster -g " + name,
+                "deleteUser -c DefaultCluster -u " + name);
     }
 
     /** Runs a command once. The unread messages are a finding, which is no failure. */
@@ -140,17 +140,10 @@ final class Company implements AutoCloseable {
                                     .replaceAll("(?s).*timerCongestNum\\s*: (\\d+).*", "$1"));
         }
         assertTrue(timers >= size.timers(), "waiting timers: " + timers);
-        String backlog = " " + CompanySize.QUEUES * masters().size();
-        long behind =
-                nodes.mqadmin("consumerProgress")
-                        .lines()
-                        .filter(
-                                it ->
-                                        it.matches(
-                                                "team\\d+-events-[12]-readers .*"
-                                                        + backlog
-                                                        + "\\s*"))
-                        .count();
+        String backlog =
+                "team\\d+-events-[12]-readers +offline +0 +%d .*"
+                        .formatted(CompanySize.QUEUES * masters().size());
+        long behind = nodes.mqadmin("groupList").lines().filter(it -> it.matches(backlog)).count();
         assertEquals(2L * size.teams(), behind, "offline groups with their whole backlog");
     }
 
