@@ -53,13 +53,11 @@ final class Lateness {
         }
     }
 
-    /** The present spell was a pause, and no fault. Only the latest is excused, so pauses that recur still count. */
-    void excuseSpell() {
-        if (isLate()) {
-            excused =
-                    late.stream()
-                            .skip(Math.max(0, late.size() - spell))
-                            .collect(Collectors.toSet());
+    /** The spell that lasted at that time, and has just ended, was a pause. Only the latest is excused, so pauses that recur count. */
+    void excuseSpell(long nanos) {
+        if (countSince(nanos) > 0) {
+            int earlier = Math.max(0, late.size() - late.getLast().inSpell());
+            excused = late.stream().skip(earlier).collect(Collectors.toSet());
         }
     }
 
@@ -93,14 +91,23 @@ final class Lateness {
     }
 
     /** Whether it was at fault far more often than another was late: in the last minute, or beyond doubt in the last 10 s. */
-    boolean exceeds(Lateness other, long now) {
+    boolean exceeds(Lateness other, long now, boolean countsPause) {
         long from = now - WINDOW_NANOS;
-        return faultsSince(now - MEMORY_NANOS) >= CHANCE_CHECKS + MARGIN * other.late.size()
-                || faultsSince(from) >= UNBROKEN_CHECKS + MARGIN * other.countSince(from);
+        return faultsSince(now - MEMORY_NANOS, countsPause)
+                        >= CHANCE_CHECKS + MARGIN * other.late.size()
+                || faultsSince(from, countsPause)
+                        >= UNBROKEN_CHECKS + MARGIN * other.countSince(from);
     }
 
-    private long faultsSince(long nanos) {
-        return since(nanos).filter(it -> it.isAtFault() && !excused.contains(it)).count();
+    private long faultsSince(long nanos, boolean countsPause) {
+        return since(nanos)
+                .filter(it -> it.isAtFault() && (countsPause || !excused.contains(it)))
+                .count();
+    }
+
+    /** Those of the last 10 s, also if they were a pause. */
+    long recentFaults(long now) {
+        return faultsSince(now - WINDOW_NANOS, true);
     }
 
     long countSince(long nanos) {

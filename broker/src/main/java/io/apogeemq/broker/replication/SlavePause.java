@@ -3,8 +3,8 @@ package io.apogeemq.broker.replication;
 import java.time.Duration;
 
 /**
- * Tells one pause of a slave from a sickness. A slave that was well and has stood still gets 5 s to recover, and more
- * while it gains on the log. If it catches up in that time, the pause is no evidence against it.
+ * Tells one pause of a slave from a sickness. A standstill is a pause while it outweighs all other lateness around it,
+ * apart from the catch-up. The slave then gets 5 s to recover, and more while it gains on the log.
  *
  * <p>Threads: its owner guards it.
  */
@@ -17,64 +17,82 @@ final class SlavePause {
     /** A slave that is steadily late copies as much as the log grows. One that gains copies so much more. */
     private static final double GAIN = 1.1;
 
-    /** Connecting again can look like one more standstill. A slow disk causes one after the other. */
-    private static final int MAX_RELAPSES = 1;
-
     /** Where the two logs ended when a time to recover began. */
     private record Recovery(long sinceNanos, long end, long logEnd) {}
 
     private long lastEnd;
     private int stillChecks;
-    private boolean standsStill;
+    private long standstill; // the length of the present one, in checks; 0: none
     private long stillSinceNanos;
-    private boolean wasWell; // when it came to stand still
-    private long excusedNanos; // the length of the pause from which it recovers
-    private Recovery recovery; // null: none
+    private long longest; // the standstill that may be a pause, in checks
+    private long total; // that one and the other lateness around it, in checks
+    private Recovery recovery; // null: no pause
     private boolean isCatchingUp;
-    private int relapses; // standstills during the recovery
 
     /**
-     * Call at each check. Returns whether the slave has just caught up after a pause.
+     * Call at each check, after {@code lateness} has noted it.
      *
      * @param isWell false if it was slow before a pause that is noticed now
      */
-    boolean note(long now, SlowSlaves.Progress slave, long logEnd, boolean isLate, boolean isWell) {
+    void note(long now, SlowSlaves.Progress slave, long logEnd, Lateness lateness, boolean isWell) {
         var here = new Recovery(now, slave.end(), logEnd);
-        stillChecks = isLate && here.end == lastEnd ? stillChecks + 1 : 0;
-        lastEnd = here.end;
-        boolean stoodStill = standsStill;
-        standsStill =
-                stillChecks >= Lateness.LONG_CHECKS || now - slave.heardNanos() >= NOTICED_NANOS;
-        if (standsStill && !stoodStill) {
+        long before = standstill;
+        measureStandstill(now, slave, lateness.isLate());
+        if (standstill > 0 && before == 0) {
             stillSinceNanos = now;
-            wasWell = isWell;
-            relapses++;
-        } else if (stoodStill && !standsStill && wasWell) {
-            beginRecovery(here, now - stillSinceNanos);
+            if (recovery == null && isWell) {
+                recovery = here;
+                longest = 0;
+                total = Math.max(0, lateness.recentFaults(now) - stillChecks);
+            }
         }
-        if (recovery != null && now - recovery.sinceNanos >= RECOVERY_NANOS) {
-            boolean gains = here.end - recovery.end > GAIN * (logEnd - recovery.logEnd);
-            isCatchingUp &= gains && relapses == 0;
-            recovery = isCatchingUp ? here : null;
+        if (recovery == null) {
+            return;
         }
-        boolean hasCaughtUp = isCatchingUp && !isLate;
-        isCatchingUp &= isLate;
-        return hasCaughtUp;
+        if (standstill > 0) {
+            total += standstill - before;
+        } else if (lateness.isLate() && !isCatchingUp) {
+            total++;
+        }
+        if (standstill > longest) {
+            longest = standstill;
+            isCatchingUp = true;
+        } else if (standstill == 0) {
+            recovery = before == longest ? here : recovery;
+            recover(here, lateness);
+        }
     }
 
-    /** A stutter gets no more time, but a hiccup must not use up that of a far longer pause. */
-    private void beginRecovery(Recovery here, long pauseNanos) {
-        if (recovery == null || pauseNanos > 2 * excusedNanos + NOTICED_NANOS) {
-            recovery = here;
-            excusedNanos = pauseNanos;
-            relapses = 0;
-            isCatchingUp = true;
+    private void measureStandstill(long now, SlowSlaves.Progress slave, boolean isLate) {
+        long end = slave.end();
+        stillChecks = isLate && end == lastEnd ? stillChecks + 1 : 0;
+        lastEnd = end;
+        long silentNanos = now - slave.heardNanos();
+        boolean standsStill = stillChecks >= Lateness.LONG_CHECKS || silentNanos >= NOTICED_NANOS;
+        long checks = Math.max(stillChecks, silentNanos / SlowSlaves.CHECK_INTERVAL.toNanos());
+        standstill = standsStill ? Math.max(standstill, checks) : 0;
+    }
+
+    private void recover(Recovery here, Lateness lateness) {
+        if (!outweighsTheRest()) {
+            recovery = null;
+        } else if (isCatchingUp && !lateness.isLate()) {
+            isCatchingUp = false;
+            lateness.excuseSpell(stillSinceNanos);
+        } else if (here.sinceNanos - recovery.sinceNanos >= RECOVERY_NANOS) {
+            boolean gains = here.end - recovery.end > GAIN * (here.logEnd - recovery.logEnd);
+            recovery = isCatchingUp && gains ? here : null;
         }
+    }
+
+    private boolean outweighsTheRest() {
+        return longest > total - longest;
     }
 
     /** Whether it recovers, or has stood still for less than the operator allows. */
     boolean excuses(long now, Duration silence) {
-        return (recovery != null && relapses <= MAX_RELAPSES)
-                || (standsStill && wasWell && now - stillSinceNanos < silence.toNanos());
+        return recovery != null
+                && outweighsTheRest()
+                && (standstill < longest || now - stillSinceNanos < silence.toNanos());
     }
 }

@@ -77,12 +77,10 @@ final class SlowSlaves {
             return progress.end() >= logEnd || endAtLastCheck > late.progress.end();
         }
 
-        void notePause(long now, long logEnd, boolean isLate, Duration silence) {
+        void notePause(long now, long logEnd, Duration silence) {
             boolean isWell =
                     !isSlow(now) || now - probation.sinceNanos() < SlavePause.NOTICED_NANOS;
-            if (pause.note(now, progress, logEnd, isLate, isWell)) {
-                lateness.excuseSpell();
-            }
+            pause.note(now, progress, logEnd, lateness, isWell);
             if (pause.excuses(now, silence)) {
                 excusedNanos = OptionalLong.of(now);
                 probation = probation == null ? null : probation.unconfirmed();
@@ -156,8 +154,8 @@ final class SlowSlaves {
         }
         for (Slave slave : slaves.values()) {
             boolean isLate = slave.isWatched(now) && slave.progress.end() < checkedEnd;
-            slave.notePause(now, logEnd, isLate, silence);
             slave.note(now, isLate, isLate && (slave.isSlow(now) || trails(slave, logEnd)));
+            slave.notePause(now, logEnd, silence);
         }
         for (Slave slave : slaves.values()) {
             boolean isStillLate = slave.isSlow(now) && slave.lateness.isLate();
@@ -175,10 +173,12 @@ final class SlowSlaves {
     }
 
     private void compare(Slave suspect, int needed, long now) {
+        // A pause and another long spell may be a stutter. That drops it, but confirms nothing.
+        boolean countsPause = !suspect.isSlow(now) && suspect.lateness.isInLongSpell();
         List<Slave> better =
                 slaves.values().stream()
                         .filter(it -> it.isWatched(now) && !it.lateness.isLate())
-                        .filter(it -> suspect.lateness.exceeds(it.lateness, now))
+                        .filter(it -> suspect.lateness.exceeds(it.lateness, now, countsPause))
                         .toList();
         if (better.size() < needed) {
             return;

@@ -113,11 +113,30 @@ class SlowSlavesTest {
     }
 
     @Test
+    void aStandstillAmongLostPacketsIsNoPause() {
+        play(18, "...xxx", ON_TIME);
+        play(9, "..xxxxxxx", ON_TIME);
+        play(24, "...xxx", ON_TIME);
+
+        assertEquals(Set.of(1L), slow.confirmed());
+    }
+
+    @Test
+    void aPauseOutweighsShorterStandstillsBeforeItAndInItsCatchUp() {
+        String stumble = "c".repeat(10) + "x".repeat(7);
+        String pattern = ".xxxxxxx....." + "x".repeat(28) + stumble + "c".repeat(150);
+        for (String check : pattern.split("", pattern.length())) {
+            play(1, check, ON_TIME);
+            assertEquals(Set.of(), slow.confirmed());
+        }
+    }
+
+    @Test
     void aStutterCountsAcrossConnections() {
         assertFalse(play(30, STUTTER, ON_TIME));
         one = new Slave(1);
 
-        assertTrue(play(8, STUTTER, ON_TIME));
+        assertTrue(play(5, STUTTER, ON_TIME));
     }
 
     @Test
