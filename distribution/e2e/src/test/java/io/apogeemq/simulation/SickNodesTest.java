@@ -104,8 +104,9 @@ class SickNodesTest {
                 it -> {
                     it.sends.thinOut(restMillis * Timeline.MILLISECOND);
                     it.pass(2);
-                    it.pauseOnce(millis, slowMillis);
-                    it.requireElections(1);
+                    it.pauseOnce(millis, slowMillis, 1);
+                    it.awaitHealed();
+                    it.requireElections(2); // with the return of the lead
                 });
     }
 
@@ -133,7 +134,7 @@ class SickNodesTest {
                                             .map(set -> set.inSyncEpoch())
                                             .toList();
                     List<Integer> before = ownSets.get();
-                    it.pauseOnce(8000, 0);
+                    it.pauseOnce(8000, 0, 0);
                     it.requireElections(0);
                     it.require(
                             ownSets.get().equals(before),

@@ -110,7 +110,7 @@ final class SickScenario {
     }
 
     /** The victim stands still once, and its links are then slow for a while. Afterwards no node may be punished. */
-    void pauseOnce(int millis, int slowMillis) {
+    void pauseOnce(int millis, int slowMillis, int elections) {
         log.info("pausing {} for {} ms", victim, millis);
         victim.freeze(millis * Timeline.MILLISECOND);
         time.sleep(millis * Timeline.MILLISECOND);
@@ -118,8 +118,11 @@ final class SickScenario {
             degrade(Direction.IN, new Network.Quality(200 * Timeline.MILLISECOND, 0, 0));
             time.after(slowMillis * Timeline.MILLISECOND, cluster.network::mendAll);
         }
-        for (int i = 0; i < 20; i++) {
-            time.sleep(Timeline.SECOND / 2);
+        long wokeAt = time.now();
+        for (int i = 1; i <= 20; i++) {
+            // The looks must not drift, because the lead returns as planned just after 10 s.
+            time.sleep(Math.max(0, wokeAt + i * Timeline.SECOND / 2 - time.now()));
+            requireElections(elections);
             for (NodeHost host : cluster.hosts) {
                 require(
                         host.peers().health().isEmpty(),
