@@ -41,7 +41,7 @@ final class Members {
     }
 
     /** @param missedNanos since when it has not answered */
-    private record Seen(Member member, OptionalLong missedNanos) {}
+    private record Seen(Member member, int openParts, OptionalLong missedNanos) {}
 
     private final Invocation call;
     private final String cluster;
@@ -71,7 +71,7 @@ final class Members {
         expected.values()
                 .removeIf(
                         it ->
-                                it.member.has.parts().isEmpty()
+                                it.openParts == 0
                                         && now - it.missedNanos.orElse(now)
                                                 > ROLE_CHANGE.toNanos());
         ask(
@@ -82,11 +82,24 @@ final class Members {
         expected.replaceAll(
                 (address, it) ->
                         asked.contains(address)
-                                ? new Seen(it.member, OptionalLong.of(it.missedNanos.orElse(now)))
+                                ? new Seen(
+                                        it.member,
+                                        it.openParts,
+                                        OptionalLong.of(it.missedNanos.orElse(now)))
                                 : it);
         survey.members.forEach(
-                it -> expected.put(it.address(), new Seen(it, OptionalLong.empty())));
+                it ->
+                        expected.put(
+                                it.address(),
+                                new Seen(it, it.has.parts().size(), OptionalLong.empty())));
         return survey;
+    }
+
+    /** One of its parts is salvaged. After the last, a member that the plan has moved leaves at once. */
+    void ended(Member holder) {
+        expected.computeIfPresent(
+                holder.address(),
+                (address, it) -> new Seen(it.member, it.openParts - 1, it.missedNanos));
     }
 
     private void ask(

@@ -211,5 +211,6 @@ final class SetSalvage {
             }
         }
         call.admin().salvage().end(holder.address(), range);
+        members.ended(holder);
     }
 }
