@@ -91,7 +91,8 @@ class StoreTroubleTest {
                 broker.createTopic(topic, 1, 6);
                 group.commit(topic, 0, 0);
             }
-            group.fill("T", 0, 1);
+            group.fill("T", 0, 3);
+            group.commit("T", 0, 1); // the ends of a queue are known without its file
             broker.restart();
             isBroken.set(true);
 

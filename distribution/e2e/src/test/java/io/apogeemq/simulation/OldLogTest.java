@@ -55,6 +55,8 @@ class OldLogTest {
                     80L,
                     Work.OPENS,
                     32L,
+                    Work.FOLDER_FLUSHES,
+                    32L,
                     Work.FLUSHES,
                     32L,
                     Work.MAPS_USED,
