@@ -41,6 +41,9 @@ class OldLogTest {
     /** Equal for all, so that periodic work is too. */
     private static final long EVENT_NANOS = 20 * Timeline.SECOND;
 
+    /** Of a master. Otherwise chance decides how often its slave prepares a comparison in vain. */
+    private static final long HEAD_START = 500 * Timeline.MILLISECOND;
+
     /**
      * The old log may cost a fifth more, for binary searches, and this much for chance and for reads that span two pages.
      * One page of each old file is more.
@@ -292,10 +295,19 @@ class OldLogTest {
                                 true));
                 cluster.await("the slave leads", () -> cluster.leader() == slave);
             }
-            case RESTART -> restart(cluster);
+            case RESTART -> {
+                stop(cluster, slave, master);
+                master.start();
+                cluster.time.sleep(HEAD_START);
+                slave.start();
+            }
             case KILL_AFTER_A_START -> {
-                restart(cluster);
-                cluster.brokers.forEach(it -> it.kill(0));
+                stop(cluster, slave, master);
+                cluster.brokers.forEach(BrokerHost::start);
+                cluster.time.sleep(Timeline.MILLISECOND);
+                assertTrue(master.isRunning() && slave.isRunning());
+                master.kill(0);
+                slave.kill(HEAD_START);
             }
             case TRUNCATION -> {
                 cluster.separate(master, List.of(slave.ip()), 2 * Timeline.SECOND);
@@ -312,9 +324,10 @@ class OldLogTest {
         cluster.await("the slave leads", () -> cluster.leader() == slave);
     }
 
-    private static void restart(ScriptedCluster cluster) {
-        cluster.brokers.forEach(it -> it.stop(0));
-        cluster.await(
-                "both run again", () -> cluster.brokers.stream().allMatch(BrokerHost::isRunning));
+    private static void stop(ScriptedCluster cluster, BrokerHost... inOrder) {
+        for (BrokerHost broker : inOrder) {
+            broker.stop(ScriptedCluster.FOR_GOOD);
+            cluster.pass(1);
+        }
     }
 }
