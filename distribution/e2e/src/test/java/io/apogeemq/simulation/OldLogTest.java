@@ -242,6 +242,9 @@ class OldLogTest {
             }
             shop.fillFile();
         }
+        // A start reads the rest of the last file, and each event adds half a file.
+        // Near a file's end, a few bytes would decide whether that is nothing or all.
+        shop.fillQuarterOfFile();
         shop.finishRounds();
         cluster.pass(70); // the locks end
         return shop;

@@ -180,9 +180,19 @@ final class Shop {
         } while (now == file);
     }
 
+    void fillQuarterOfFile() {
+        long inFile;
+        do {
+            inFile = sendFilling() % BrokerHost.LOG_FILE_BYTES;
+        } while (inFile < BrokerHost.LOG_FILE_BYTES / 4);
+    }
+
     private long fileOfFilling() {
-        return physicalOffset(send(BULK, Map.of("KEYS", "key" + sent), FILLING))
-                / BrokerHost.LOG_FILE_BYTES;
+        return sendFilling() / BrokerHost.LOG_FILE_BYTES;
+    }
+
+    private long sendFilling() {
+        return physicalOffset(send(BULK, Map.of("KEYS", "key" + sent), FILLING));
     }
 
     /** Waits until each group has all its messages, also the retries. */
