@@ -213,6 +213,10 @@ public record SentMessage(
         }
         for (Map.Entry<String, String> property : user.entrySet()) {
             String name = property.getKey();
+            String value = property.getValue();
+            if (repeatsField(name, value, system)) {
+                continue;
+            }
             if (!isSettable(name)) {
                 throw new Refusal(
                         Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
@@ -220,7 +224,6 @@ public record SentMessage(
                                 + Refusal.quoted(name)
                                 + " is reserved for the broker: use another one");
             }
-            String value = property.getValue();
             if (hasControlCharacter(name) || hasControlCharacter(value)) {
                 throw new Refusal(
                         Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
@@ -232,6 +235,15 @@ public record SentMessage(
                 add(properties, name, value);
             }
         }
+    }
+
+    /** Spring's starter also copies the headers that gave it these fields into the properties. */
+    private static boolean repeatsField(String name, String value, SystemProperties system) {
+        return switch (name) {
+            case PropertyKeys.KEYS -> value.equals(String.join(" ", system.getKeysList()));
+            case PropertyKeys.TAGS -> value.equals(system.getTag());
+            default -> false;
+        };
     }
 
     private static void addTagAndKeys(SystemProperties system, StringBuilder properties) {

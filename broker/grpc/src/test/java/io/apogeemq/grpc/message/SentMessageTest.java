@@ -56,6 +56,12 @@ class SentMessageTest {
                 arguments(
                         Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
                         valid().putUserProperties("line", "a\nb")),
+                arguments(
+                        Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
+                        with(it -> it.addKeys("a")).putUserProperties("KEYS", "b")),
+                arguments(
+                        Code.ILLEGAL_MESSAGE_PROPERTY_KEY,
+                        valid().putUserProperties("TAGS", "paid")),
                 arguments(Code.MESSAGE_PROPERTIES_TOO_LARGE, valid().putAllUserProperties(many)),
                 arguments(
                         Code.MESSAGE_PROPERTIES_TOO_LARGE,
@@ -104,6 +110,16 @@ class SentMessageTest {
         Refusal refusal = assertThrows(Refusal.class, () -> properties(message));
 
         assertEquals(code, refusal.code(), refusal::getMessage);
+    }
+
+    @Test
+    void aPropertyMayRepeatTheKeysOrTheTag() {
+        Message.Builder message = with(it -> it.addKeys("a").addKeys("b").setTag("paid"));
+        String stored = SentMessage.of(message.build(), "host", 100).properties();
+
+        message.putUserProperties("KEYS", "a b").putUserProperties("TAGS", "paid");
+
+        assertEquals(stored, SentMessage.of(message.build(), "host", 100).properties());
     }
 
     @Test
