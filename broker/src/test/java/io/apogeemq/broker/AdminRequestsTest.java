@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.common.Live;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.RecordDecoder;
@@ -159,6 +160,38 @@ class AdminRequestsTest {
                         new DeleteSubscriptionGroupRequestHeader("AdmGroup", true));
         assertEquals(0, deleted.code());
         assertEquals(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, show("AdmGroup").code());
+    }
+
+    @Test
+    void keepsTheSettingsOfAGroupThatAnOlderToolOmits() {
+        String whole =
+                """
+                {"groupName":"G","consumeMessageOrderly":true,"consumeTimeoutMinute":3,
+                 "groupRetryPolicy":{"type":"EXPONENTIAL"},"subscriptionDataSet":[{"topic":"T"}]}""";
+        String form = "{\"groupName\":\"G\",\"retryMaxTimes\":5}";
+        int one = RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP;
+        int list = RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST;
+        var kept =
+                saveGroup(one, whole).toBuilder()
+                        .retryMaxTimes(5)
+                        .subscriptionDataSet(List.of())
+                        .build();
+
+        assertEquals(kept, saveGroup(one, form));
+        saveGroup(one, whole);
+        assertEquals(kept, saveGroup(list, "{\"groupConfigList\":[" + form + "]}"));
+
+        var defaults = SubscriptionGroupConfig.named("G");
+        assertEquals(
+                defaults,
+                saveGroup(one, WireJson.text(SubscriptionGroupConfigJson.body(defaults))));
+    }
+
+    private SubscriptionGroupConfig saveGroup(int code, String json) {
+        byte[] body = json.getBytes(StandardCharsets.UTF_8);
+        assertEquals(
+                0, broker.call(RemotingCommand.request(code, CommandHeader.EMPTY, body)).code());
+        return SubscriptionGroupConfigJson.fromJson(show("G").body());
     }
 
     @Test

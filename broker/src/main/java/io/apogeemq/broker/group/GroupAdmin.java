@@ -15,6 +15,7 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
@@ -159,14 +160,29 @@ final class GroupAdmin {
 
     /** Handles UPDATE_AND_CREATE_SUBSCRIPTIONGROUP (200). */
     void createOrUpdate(RemotingCommand request, Reply reply) {
-        save(List.of(SubscriptionGroupConfigJson.fromJson(request.bodyBytes())), reply);
+        save(List.of(readUpdate(WireJson.object(request.bodyBytes()))), reply);
         confirmations.answer(reply);
     }
 
     /** Handles UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST (225): all or none. */
     void createOrUpdateAll(RemotingCommand request, Reply reply) {
-        save(SubscriptionGroupList.fromJson(request.bodyBytes()).groupConfigList(), reply);
+        save(
+                SubscriptionGroupList.fromJson(request.bodyBytes(), this::readUpdate)
+                        .groupConfigList(),
+                reply);
         confirmations.answer(reply);
+    }
+
+    /**
+     * Older tools omit the settings that they don't know, so those keep their values. Subscriptions don't,
+     * because all tools omit an empty set of them.
+     */
+    private SubscriptionGroupConfig readUpdate(JsonObject in) {
+        SubscriptionGroupConfig present = groups.findOrNull(in.requireString("groupName"));
+        return present == null
+                ? SubscriptionGroupConfigJson.read(in)
+                : SubscriptionGroupConfigJson.read(
+                        in, present.toBuilder().subscriptionDataSet(List.of()).build());
     }
 
     private void save(List<SubscriptionGroupConfig> wanted, Reply reply) {

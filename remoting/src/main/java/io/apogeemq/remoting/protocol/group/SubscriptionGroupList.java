@@ -2,9 +2,11 @@ package io.apogeemq.remoting.protocol.group;
 
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Body of UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST (225).
@@ -19,10 +21,13 @@ public record SubscriptionGroupList(List<SubscriptionGroupConfig> groupConfigLis
     }
 
     public static SubscriptionGroupList fromJson(byte[] body) {
+        return fromJson(body, SubscriptionGroupConfigJson::read);
+    }
+
+    public static SubscriptionGroupList fromJson(
+            byte[] body, Function<JsonObject, SubscriptionGroupConfig> reader) {
         return new SubscriptionGroupList(
-                WireJson.object(body)
-                        .arrayOrEmpty("groupConfigList")
-                        .toObjects(SubscriptionGroupConfigJson::read));
+                WireJson.object(body).arrayOrEmpty("groupConfigList").toObjects(reader));
     }
 
     @Override
