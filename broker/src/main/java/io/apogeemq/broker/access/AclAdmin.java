@@ -8,6 +8,7 @@ import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.User;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.user.AclInfo;
 import io.apogeemq.remoting.protocol.user.AclRequestHeader;
 import io.apogeemq.remoting.protocol.user.ListAclsRequestHeader;
@@ -127,12 +128,12 @@ final class AclAdmin {
                         .rules()
                         .user(nameIn(request, reply))
                         .filter(user -> !user.rules().isEmpty())
-                        .map(user -> AclInfo.of(user.name(), user.rules())));
+                        .map(user -> AclInfo.of(user.name(), user.rules()).inFull()));
     }
 
     void list(RemotingCommand request, Reply reply) {
         var filters = request.fields().as(ListAclsRequestHeader.class);
-        List<AclInfo> acls = new ArrayList<>();
+        List<JsonBody> acls = new ArrayList<>();
         for (User user : directory.rules().users()) {
             List<Rule> rules =
                     user.rules().stream()
@@ -144,7 +145,7 @@ final class AclAdmin {
                             .toList();
             if (!rules.isEmpty()
                     && AclInfo.subjectOf(user.name()).contains(filters.subjectFilter())) {
-                acls.add(AclInfo.of(user.name(), rules));
+                acls.add(AclInfo.of(user.name(), rules).inFull());
             }
         }
         Answers.list(reply, acls);

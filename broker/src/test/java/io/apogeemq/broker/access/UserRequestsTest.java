@@ -178,6 +178,24 @@ class UserRequestsTest {
     }
 
     @Test
+    void answersARuleForAllAddressesWithAnEmptyList() {
+        start(ON, INITIAL);
+        createAlice();
+        String rules =
+                """
+                {"policies":[{"entries":[{"actions":["Pub"],"decision":"Allow","resource":"Topic:orders",\
+                "sourceIps":[]}],"policyType":"Custom"}],"subject":"User:alice"}""";
+
+        assertEquals(rules, text(call(ROOT, AUTH_GET_ACL, subject("alice"), "")));
+        assertEquals(
+                "[" + rules + "]",
+                text(call(ROOT, RequestCode.AUTH_LIST_ACL, CommandHeader.EMPTY, "")));
+        assertEquals(SUCCESS, putAcl("alice", rules));
+        assertEquals(SUCCESS, send(ALICE));
+        assertFalse(exportOfAlice().contains("sourceIps"), "stored users keep their size");
+    }
+
+    @Test
     void aRepeatedChangeSucceedsAndWritesNothing() {
         start(ON, INITIAL);
         createAlice();

@@ -10,6 +10,7 @@ import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
+import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.ArrayList;
@@ -31,6 +32,14 @@ public record AclInfo(@Wire.Default String subject, List<Policy> policies) imple
 
         public static Policy read(JsonObject in) {
             return in.as(Policy.class);
+        }
+
+        private JsonBody inFull() {
+            return out ->
+                    out.beginObject()
+                            .objects("entries", entries.stream().map(Entry::inFull).toList())
+                            .member("policyType", policyType)
+                            .endObject();
         }
     }
 
@@ -56,6 +65,16 @@ public record AclInfo(@Wire.Default String subject, List<Policy> policies) imple
                     Action.words(rule.actions()),
                     rule.sources().patterns(),
                     rule.decision().toString());
+        }
+
+        private JsonBody inFull() {
+            return out ->
+                    out.beginObject()
+                            .strings("actions", actions)
+                            .member("decision", decision)
+                            .member("resource", resource)
+                            .strings("sourceIps", sourceIps)
+                            .endObject();
         }
 
         private Rule toRule(PolicyType policy) {
@@ -102,6 +121,18 @@ public record AclInfo(@Wire.Default String subject, List<Policy> policies) imple
             throw new MqException(ErrorCategory.CALLER, "write the subject like User:alice");
         }
         return subject.substring(USER.length()).strip();
+    }
+
+    /**
+     * The form for answers: Apache's dashboard fails on a rule without {@code sourceIps}. Stored users omit
+     * an empty list, because their size is limited.
+     */
+    public JsonBody inFull() {
+        return out ->
+                out.beginObject()
+                        .objects("policies", policies.stream().map(Policy::inFull).toList())
+                        .member("subject", subject)
+                        .endObject();
     }
 
     public String username() {
