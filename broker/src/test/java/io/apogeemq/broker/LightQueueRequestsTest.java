@@ -29,6 +29,7 @@ import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -68,6 +69,20 @@ class LightQueueRequestsTest {
         assertEquals(PULL_NOT_FOUND, broker.call(pull(DEVICE, QUEUE, 1, 0)).code());
         String groups = Tenant.text(call(RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG).body());
         assertFalse(groups.contains("%LMQ%"), groups);
+    }
+
+    @Test
+    void startsANewSessionWhereTheFirstMessageWillBe() {
+        start();
+        Supplier<Answer> begin =
+                () -> broker.call(atQueue(RequestCode.QUERY_CONSUMER_OFFSET, DEVICE, QUEUE));
+
+        assertEquals(SUCCESS, begin.get().code());
+        assertEquals(0, begin.get().number("offset"));
+        assertEquals(QUERY_NOT_FOUND, committed(DEVICE).code());
+
+        sendVisible("one");
+        assertEquals(0, begin.get().number("offset"));
     }
 
     @Test

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.topic.LightTopics;
-import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -43,7 +42,6 @@ public final class OffsetProcessor {
     private final ClientOffsets offsets;
     private final LogTruncation truncation;
     private final ReaderRules readers;
-    private final TopicConfigs topics;
     private final LightTopics light;
     private final MessageStore store;
     private final Executor executor;
@@ -58,7 +56,6 @@ public final class OffsetProcessor {
         this.offsets = requireNonNull(offsets, "offsets");
         this.truncation = requireNonNull(truncation, "truncation");
         this.readers = requireNonNull(readers, "readers");
-        this.topics = topics.configs();
         this.light = topics.light();
         this.store = host.store();
         this.executor = host.coldRead();
@@ -120,7 +117,7 @@ public final class OffsetProcessor {
     }
 
     private boolean isQueue(String topic, int queueId) {
-        return topics.find(topic).filter(config -> hasQueue(config, queueId)).isPresent();
+        return light.find(topic).filter(config -> hasQueue(config, queueId)).isPresent();
     }
 
     /** Handles UPDATE_CONSUMER_OFFSET. Hot: sent for every queue every five seconds. */
