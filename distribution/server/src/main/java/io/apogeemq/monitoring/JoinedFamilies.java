@@ -1,20 +1,16 @@
 package io.apogeemq.monitoring;
 
-import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
+import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -31,10 +27,11 @@ final class JoinedFamilies {
     /** Takes the text of one broker's family. It counts when the stream is closed. */
     OutputStream add(String name) {
         var packed = new ByteArrayOutputStream();
-        return new DeflaterOutputStream(packed) {
+        return new DeflaterOutputStream(packed, new Deflater(Deflater.BEST_SPEED)) {
             @Override
             public void close() throws IOException {
                 super.close();
+                def.end();
                 byName.computeIfAbsent(name, any -> new LinkedHashSet<>())
                         .add(ByteBuffer.wrap(packed.toByteArray()));
             }
@@ -42,28 +39,34 @@ final class JoinedFamilies {
     }
 
     void writeTo(OutputStream out) throws IOException {
-        Writer text = new OutputStreamWriter(out, StandardCharsets.UTF_8);
         for (Set<ByteBuffer> parts : byName.values()) {
-            Set<String> comments = new HashSet<>();
+            boolean hasComments = false;
             for (ByteBuffer part : parts) {
-                try (BufferedReader lines = unpacked(part)) {
-                    for (String line; (line = lines.readLine()) != null; ) {
-                        if (!line.startsWith("#") || comments.add(line)) {
-                            text.append(line).append('\n');
-                        }
+                try (PushbackInputStream text = unpacked(part)) {
+                    if (hasComments) {
+                        skipComments(text);
                     }
+                    hasComments |= text.transferTo(out) > 0;
                 }
             }
         }
-        text.flush();
+        out.flush();
     }
 
-    private static BufferedReader unpacked(ByteBuffer part) {
+    /** A family begins with its help and its type, unless it has no series and so no text. */
+    private static void skipComments(PushbackInputStream text) throws IOException {
+        int previous = '\n';
+        for (int next; (next = text.read()) >= 0; previous = next) {
+            if (previous == '\n' && next != '#') {
+                text.unread(next);
+                return;
+            }
+        }
+    }
+
+    private static PushbackInputStream unpacked(ByteBuffer part) {
         byte[] packed = new byte[part.remaining()];
         part.get(0, packed);
-        return new BufferedReader(
-                new InputStreamReader(
-                        new InflaterInputStream(new ByteArrayInputStream(packed)),
-                        StandardCharsets.UTF_8));
+        return new PushbackInputStream(new InflaterInputStream(new ByteArrayInputStream(packed)));
     }
 }
