@@ -260,16 +260,8 @@ public final class ConsumerOffsets implements CommittedOffsets {
     public ConsumerOffsetTable snapshotOf(Collection<String> topics) {
         Set<String> known = topics.stream().filter(this::hasTopic).collect(Collectors.toSet());
         List<OffsetRow> rows = new ArrayList<>();
-        for (String group : known.isEmpty() ? Set.<String>of() : byGroup.keySet()) {
-            byGroup.getOrDefault(group, new ConcurrentHashMap<>())
-                    .forEach(
-                            (topic, positions) -> {
-                                if (known.contains(topic) && !isEmpty(positions)) {
-                                    rows.add(
-                                            new OffsetRow(
-                                                    topic, group, cells(positions, any -> true)));
-                                }
-                            });
+        if (!known.isEmpty()) {
+            byGroup.keySet().forEach(group -> addRows(group, known::contains, any -> true, rows));
         }
         return new ConsumerOffsetTable(version, OffsetRow.byKey(rows), Set.of());
     }
@@ -312,7 +304,7 @@ public final class ConsumerOffsets implements CommittedOffsets {
     /** The offsets of some positions. */
     List<OffsetRow> rows(Predicate<QueuePosition> isWanted) {
         List<OffsetRow> rows = new ArrayList<>();
-        byGroup.keySet().forEach(group -> addRows(group, isWanted, rows));
+        byGroup.keySet().forEach(group -> addRows(group, any -> true, isWanted, rows));
         return rows;
     }
 
@@ -325,18 +317,23 @@ public final class ConsumerOffsets implements CommittedOffsets {
         List<OffsetRow> rows = new ArrayList<>();
         for (String group : List.copyOf(touchedGroups)) {
             touchedGroups.remove(group); // first: a commit that comes in between adds it again
-            addRows(group, QueuePosition::isUnrecorded, rows);
+            addRows(group, any -> true, QueuePosition::isUnrecorded, rows);
         }
         rows.forEach(it -> touchedGroups.add(it.group())); // the log may refuse them
         return rows;
     }
 
-    private void addRows(String group, Predicate<QueuePosition> isWanted, List<OffsetRow> rows) {
+    private void addRows(
+            String group,
+            Predicate<String> isTopicWanted,
+            Predicate<QueuePosition> isWanted,
+            List<OffsetRow> rows) {
         Map<String, TopicPositions> topics = byGroup.get(group);
         if (topics != null) {
             topics.forEach(
                     (topic, positions) -> {
-                        List<OffsetRow.Cell> cells = cells(positions, isWanted);
+                        List<OffsetRow.Cell> cells =
+                                isTopicWanted.test(topic) ? cells(positions, isWanted) : List.of();
                         if (!cells.isEmpty()) {
                             rows.add(new OffsetRow(topic, group, cells));
                         }

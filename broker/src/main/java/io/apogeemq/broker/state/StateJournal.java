@@ -439,7 +439,7 @@ public final class StateJournal {
         return file.endRound(isLeading() && !wasBatchRefused);
     }
 
-    /** The same, but large tables wait for the next role, which takes this journal over. */
+    /** Like {@link #save()}, but large tables wait for the next role, which takes this journal over. */
     void saveUrgent() {
         save(TableFile::isUrgent);
     }

@@ -107,7 +107,10 @@ final class StateThread implements AutoCloseable {
         isPassedOn = true;
     }
 
-    /** Writes all files, so that a broker without the journal could go on. Call when nothing changes tables any more. */
+    /**
+     * Writes the files, so that a broker without the journal could go on. After {@link #passOn}, large ones
+     * may wait. Call when nothing changes tables any more.
+     */
     @Override
     public void close() {
         thread.close();
