@@ -126,6 +126,7 @@ public final class NodeMain implements ServerProgram {
         PeerSettings.warnings(node.given()).forEach(start.warnings()::add);
 
         OwnNames.IN_DNS.await(node.given(), start.parts());
+        OwnNames.IN_DNS.awaitOwnAddress(node, start.parts());
         var network = new NodeNetwork(node);
         network.checkMachine(start.warnings()::add);
         network.requireFreePorts();

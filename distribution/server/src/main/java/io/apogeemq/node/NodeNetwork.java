@@ -44,20 +44,26 @@ public final class NodeNetwork {
         if (isThisMachine(node.name())) {
             return;
         }
-        for (String other : node.plan().nodes()) {
-            if (isThisMachine(other)) {
-                throw NodeKeys.wrong(
-                        node.given(),
-                        NodeKeys.NODE_NAME,
-                        "this machine is '"
-                                + other
-                                + "', so start it with the folder of that node");
-            }
+        Optional<String> other = otherNodeHere();
+        if (other.isPresent()) {
+            throw NodeKeys.wrong(
+                    node.given(),
+                    NodeKeys.NODE_NAME,
+                    "this machine is '"
+                            + other.get()
+                            + "', so start it with the folder of that node");
         }
         warn.accept(
                 "'"
                         + node.name()
                         + "' is no address of this machine; if it is mapped to one, set bindAddress=0.0.0.0 to silence this");
+    }
+
+    /** The node that this machine is according to DNS, unless that is the right one or can't be told. */
+    public Optional<String> otherNodeHere() {
+        return node.given().isSet(BrokerConfigKeys.BIND_ADDRESS) || isThisMachine(node.name())
+                ? Optional.empty()
+                : node.plan().nodes().stream().filter(NodeNetwork::isThisMachine).findFirst();
     }
 
     private static boolean isThisMachine(String host) {

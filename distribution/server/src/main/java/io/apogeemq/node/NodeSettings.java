@@ -194,7 +194,7 @@ public final class NodeSettings {
         return plan.setsOn(name());
     }
 
-    Path folder() {
+    public Path folder() {
         return folder;
     }
 

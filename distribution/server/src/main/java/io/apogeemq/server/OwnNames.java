@@ -2,10 +2,16 @@ package io.apogeemq.server;
 
 import io.apogeemq.common.config.ConfigSetting;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.node.NodeFiles;
+import io.apogeemq.node.NodeNetwork;
+import io.apogeemq.node.NodeSettings;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -43,15 +49,27 @@ record OwnNames(Predicate<String> isKnown, Duration pause, Consumer<String> say)
                                         setting.key(),
                                         "DNS does not know that name yet, so the start waits for it")
                                 .message();
-                log.warn("{}", line);
-                say.accept(line);
-                await(setting.text(), parts);
+                await(() -> isKnown.test(setting.text()), line, parts);
             }
         }
     }
 
-    private void await(String host, Parts parts) {
-        while (!isKnown.test(host) && !Thread.currentThread().isInterrupted()) {
+    /** A node that has run before may have come back with the former address of another. A new one has the wrong folder. */
+    void awaitOwnAddress(NodeSettings node, Parts parts) {
+        var network = new NodeNetwork(node);
+        Optional<String> other = network.otherNodeHere();
+        if (other.isPresent() && Files.exists(node.folder().resolve(NodeFiles.JOINED))) {
+            String line =
+                    "DNS says that this machine is '%s', so the start of '%s' waits; correct the names, or start the folder of that node"
+                            .formatted(other.get(), node.name());
+            await(() -> network.otherNodeHere().isEmpty(), line, parts);
+        }
+    }
+
+    private void await(BooleanSupplier isOver, String line, Parts parts) {
+        log.warn("{}", line);
+        say.accept(line);
+        while (!isOver.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(pause.toNanos());
             parts.requireNoStop();
         }

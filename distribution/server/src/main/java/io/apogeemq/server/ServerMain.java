@@ -6,6 +6,7 @@ import io.apogeemq.common.io.ReadOnlyMount;
 import io.apogeemq.http.HttpPortUnavailable;
 import io.apogeemq.logging.LogFiles;
 import io.apogeemq.monitoring.MonitoringPort;
+import io.apogeemq.remoting.client.MovedNames;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.transport.RemotingException;
 import io.apogeemq.remoting.transport.TransportUnavailable;
@@ -80,6 +81,7 @@ final class ServerMain {
         var main = new ServerMain(home(), System.getenv(), System.out, System.err);
         var started = new CompletableFuture<Integer>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> main.stop(started), "stop"));
+        MovedNames.followInProcess();
         int exitCode = UNEXPECTED;
         try {
             exitCode = main.exitCode(program, args);

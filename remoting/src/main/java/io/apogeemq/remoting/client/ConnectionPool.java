@@ -127,7 +127,7 @@ final class ConnectionPool {
         HostAndPort peer = HostAndPort.parse(address);
         Opening opened = new Opening();
         peer.resolve()
-                .thenCompose(resolved -> dial(peer, resolved))
+                .thenCompose(resolved -> dialAndWatch(peer, resolved))
                 .whenComplete(
                         (channel, failure) -> {
                             if (failure == null) {
@@ -139,6 +139,15 @@ final class ConnectionPool {
                             }
                         });
         return opened;
+    }
+
+    private CompletableFuture<Channel> dialAndWatch(HostAndPort peer, InetSocketAddress address) {
+        return dial(peer, address)
+                .thenApply(
+                        channel -> {
+                            MovedNames.watchIfServer(peer, address, channel);
+                            return channel;
+                        });
     }
 
     private CompletableFuture<Channel> dial(HostAndPort peer, InetSocketAddress address) {

@@ -51,16 +51,22 @@ public record HostAndPort(String host, int port) {
         return new InetSocketAddress(hostOf(address), portOf(address));
     }
 
+    boolean isName() {
+        return !NetUtil.isValidIpV4Address(bareHost()) && !NetUtil.isValidIpV6Address(bareHost());
+    }
+
+    private String bareHost() {
+        return host.startsWith("[") && host.endsWith("]")
+                ? host.substring(1, host.length() - 1)
+                : host;
+    }
+
     /** Resolves the host; names on a separate thread, since that may block for seconds. */
     CompletableFuture<InetSocketAddress> resolve() {
-        String literal =
-                host.startsWith("[") && host.endsWith("]")
-                        ? host.substring(1, host.length() - 1)
-                        : host;
-        if (NetUtil.isValidIpV4Address(literal) || NetUtil.isValidIpV6Address(literal)) {
+        if (!isName()) {
             return CompletableFuture.completedFuture(
                     new InetSocketAddress(
-                            NetUtil.createInetAddressFromIpAddressString(literal), port));
+                            NetUtil.createInetAddressFromIpAddressString(bareHost()), port));
         }
         CompletableFuture<InetSocketAddress> resolved = new CompletableFuture<>();
         Thread lookUp = new Thread(() -> lookUp(resolved), "resolve-" + host);

@@ -2,6 +2,7 @@ package io.apogeemq.remoting.client;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -15,10 +16,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class HostNames {
     public static final HostNames OF_PROCESS =
-            new HostNames(InetAddress::getByName, HostNames::inBackground);
+            new HostNames(InetAddress::getAllByName, HostNames::inBackground);
 
     interface Dns {
-        InetAddress ask(String host) throws UnknownHostException;
+        InetAddress[] ask(String host) throws UnknownHostException;
     }
 
     private static final class Kept {
@@ -44,19 +45,29 @@ public final class HostNames {
     public InetAddress lookUp(String host) throws UnknownHostException {
         Kept name = kept.get(host);
         if (name == null) {
-            return dns.ask(host);
+            return dns.ask(host)[0];
         }
         if (name.address == null) {
-            name.address = dns.ask(host);
+            askNow(host);
         } else if (!host.equals(name.address.getHostAddress()) && !name.isAsked.getAndSet(true)) {
             background.execute(() -> refresh(host, name));
         }
         return name.address;
     }
 
+    /** All addresses of a name. May block for seconds. */
+    List<InetAddress> askNow(String host) throws UnknownHostException {
+        List<InetAddress> found = List.of(dns.ask(host));
+        Kept name = kept.get(host);
+        if (name != null) {
+            name.address = found.get(0);
+        }
+        return found;
+    }
+
     private void refresh(String host, Kept name) {
         try {
-            name.address = dns.ask(host);
+            askNow(host);
         } catch (UnknownHostException outage) {
             // The last address stays.
         } finally {
@@ -64,7 +75,7 @@ public final class HostNames {
         }
     }
 
-    private static void inBackground(Runnable lookUp) {
+    static void inBackground(Runnable lookUp) {
         Thread thread = new Thread(lookUp, "resolve");
         thread.setDaemon(true);
         thread.start();

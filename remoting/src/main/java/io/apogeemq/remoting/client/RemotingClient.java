@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>If a server answers GO_AWAY because it is shutting down, the request is retried once over a
  * new connection. Connections to silent peers are replaced too, see {@link SilentPeers}. Host names
- * are resolved again for each new connection.
+ * are resolved again for each new connection, and in servers also for open ones, see {@link MovedNames}.
  *
  * <p>Threads: safe for any thread. Futures complete on an io thread: callbacks must not block.
  */

@@ -14,11 +14,11 @@ class HostNamesTest {
     private final HostNames names = new HostNames(this::ask, background::add);
     private String answer = "127.0.0.1"; // empty: DNS is down
 
-    private InetAddress ask(String host) throws UnknownHostException {
+    private InetAddress[] ask(String host) throws UnknownHostException {
         if (answer.isEmpty()) {
             throw new UnknownHostException(host);
         }
-        return InetAddress.getByName(answer);
+        return InetAddress.getAllByName(answer);
     }
 
     @Test

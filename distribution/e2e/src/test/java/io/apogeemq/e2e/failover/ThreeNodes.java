@@ -180,6 +180,11 @@ public final class ThreeNodes implements AutoCloseable {
         running.put(node, run(hosts.get(node), release, "mqnode", "cluster/" + node));
     }
 
+    /** For its next start. DNS stays as it is. */
+    void moveTo(String node, Host host) {
+        hosts.put(node, host);
+    }
+
     void useToolsOf(Install release) {
         tools = release;
     }
