@@ -25,6 +25,8 @@ join() {
     # After a success it advises steps that a pod does not need.
     if ! output=$(mqadmin addNode --context /tmp/join/admin --nodes "$APOGEE_NODE_NAME" --certificates "$mounted/tls" 2>&1); then
         echo "$output"
+        # A new cluster begins only when each further pod has said that it has no data.
+        mqadmin foundCluster --context /tmp/join/admin --without "$APOGEE_NODE_NAME" >/dev/null 2>&1
         return 1
     fi
 }
@@ -35,7 +37,7 @@ trap 'exit 143' TERM
 link_into "$folder"
 # A copy, because removeNode writes to it.
 mkdir -p "$APOGEE_CONTEXT"
-ln -sf "$mounted/tls" "$APOGEE_CONTEXT/"
+ln -sf "$mounted/tls" "$mounted/secrets.conf" "$APOGEE_CONTEXT/"
 cat "$mounted/context.conf" >"$APOGEE_CONTEXT/context.conf"
 
 if [ "$POD_INDEX" -ge 3 ]; then
@@ -50,6 +52,12 @@ if [ "$POD_INDEX" -ge 3 ]; then
     fi
     # The only set is on the first three nodes, so this one has no broker until the plan arrives.
     set -- "nodes=$(sed -n 's/^nodes=//p' "$mounted/node.conf"),$APOGEE_NODE_NAME" replicaSets=1
+fi
+
+# Three pods that have lost their claims must not found a second cluster beside the others.
+later=$(sed -n 's/:9876//g; s/^namesrvAddr=//p' "$mounted/context.conf" | cut -d ';' -f 4-)
+if [ -n "$later" ] && [ ! -e "$folder/plan" ]; then
+    export APOGEE_LATER_NODES="$later"
 fi
 
 if [ -n "${EXTERNAL_HOST:-}" ]; then

@@ -16,7 +16,7 @@
 {{- end }}
 
 {{- $owned := dict
-  "nodes|nodeName|nodeGeneration|replicaSets|brokerName|brokerId|brokerRole|brokerIP1|namesrvAddr|enableController.*|controllerAddr|controllerDLeger(Peers|SelfId)|preferredMaster" "it follows from replicas"
+  "nodes|laterNodes|nodeName|nodeGeneration|replicaSets|brokerName|brokerId|brokerRole|brokerIP1|namesrvAddr|enableController.*|controllerAddr|controllerDLeger(Peers|SelfId)|preferredMaster" "it follows from replicas"
   "stateDir|storePath(RootDir|CommitLog)|controllerStorePath|kvConfigPath|configStorePath" "all data is on the pod's claim"
   "bindAddress|(listen|haListen|advertised|grpcServer|console)Port|metricsExporterType|metricsPromExporter(Host|Port)" "the Services and probes rely on its default"
   "externalAddress|externalListenPort" "use external.type"

@@ -10,6 +10,7 @@ import io.apogeemq.remoting.protocol.controller.CleanBrokerDataRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerMemberRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
+import io.apogeemq.remoting.protocol.controller.FoundClusterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import java.util.List;
@@ -125,6 +126,18 @@ public final class Controllers {
     /** Lets the node of a name server start its controller without the data that it waits for. */
     public void foundCluster(String nameServer) {
         calls.ask("the founding of the cluster", nameServer, RequestCode.FOUND_CLUSTER);
+    }
+
+    /**
+     * Tells the node of a name server that one of its {@code laterNodes} has no data. Tell only a node that waits for it,
+     * since one of release 0.7 would end every wait.
+     */
+    public void foundClusterWithout(String nameServer, String laterNode) {
+        calls.ask(
+                "the founding of the cluster",
+                nameServer,
+                RequestCode.FOUND_CLUSTER,
+                new FoundClusterRequestHeader(laterNode));
     }
 
     /** Decides what the logs of a replica set on nodes have left open, and returns its master. */

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * the first that holds                               the controller
  *   a node has the controllers' data                   runs, and copies it
- *   a node does not answer                             waits
+ *   a node, or one of laterNodes, does not answer      waits
+ *   an unknown node may still bring a newer plan       waits
  *   no folder has been used, or a store has a log      runs, and founds the cluster with the others
  *   otherwise: the volumes are lost or not mounted     waits
  * </pre>
@@ -42,7 +44,7 @@ public final class Founding implements AutoCloseable {
     private static final Duration SAVE_INTERVAL = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** Within this time, nodes that were added to a single one bring it their plan. */
+    /** Within this time, added nodes bring their plan to one whose folder is from before the cluster grew. */
     private static final Duration TIME_FOR_PLAN = Duration.ofSeconds(6);
 
     /** The node's servers. */
@@ -105,6 +107,7 @@ public final class Founding implements AutoCloseable {
     private final Clock clock;
     private final Loop loop;
     private final Set<String> unreadable = ConcurrentHashMap.newKeySet();
+    private final Set<String> withoutData = ConcurrentHashMap.newKeySet();
     private long startNanos; // set by start
     private volatile Finding finding = Finding.NONE; // written by: founding
     private final AtomicBoolean hasGivenUp = new AtomicBoolean();
@@ -150,12 +153,7 @@ public final class Founding implements AutoCloseable {
     /** Returns whether this node has found its cluster, until the plan gives it another controller. */
     private boolean look() {
         boolean hasData = servers.hasControllerData();
-        List<String> nodes = node.get().plan().nodes();
-        if (!hasData
-                && nodes.size() == 1
-                && clock.nanoTime() - startNanos < TIME_FOR_PLAN.toNanos()) {
-            return false; // its folder may be a copy from before the cluster grew
-        }
+        List<String> nodes = possibleNodes();
         Map<String, Optional<NodeState>> answers = hasData ? Map.of() : ask(nodes);
         if (Plan.newestOf(answers.values().stream().flatMap(Optional::stream).toList())
                 .filter(it -> it.knows(node.get().name()) && it.isNewerThan(node.get().recorded()))
@@ -169,8 +167,18 @@ public final class Founding implements AutoCloseable {
         // New controllers may be the majority of a plan's. Without a plan, the node may be one of
         // 0.5 that has no data.
         servers.allowFounding(!isFound && (!exists || node.get().recorded().version() == 0));
-        servers.runController(!finding.isWaiting());
+        boolean mayGetPlan = !exists && clock.nanoTime() - startNanos < TIME_FOR_PLAN.toNanos();
+        servers.runController(!finding.isWaiting() && !(hasController && mayGetPlan));
         return isFound;
+    }
+
+    /** Those of the plan, and those that a newer plan may have added. */
+    private List<String> possibleNodes() {
+        NodeSettings now = node.get();
+        Stream<String> later =
+                ClusterPlan.split(now.given().text(NodeKeys.LATER_NODES)).stream()
+                        .filter(it -> !now.recorded().knows(it) && !withoutData.contains(it));
+        return Stream.concat(now.plan().nodes().stream(), later).distinct().toList();
     }
 
     /** A node of an earlier release runs its controller in any case. */
@@ -240,7 +248,7 @@ public final class Founding implements AutoCloseable {
     /** A node whose plan can't be read counts as silent, since that plan may have other controllers. */
     private NodeState stateIn(Response answer, String peer) {
         NodeState state = answer.bodyAs(NodeState.class);
-        if (!state.name().equals(peer) && node.get().plan().nodes().contains(state.name())) {
+        if (!state.name().equals(peer) && possibleNodes().contains(state.name())) {
             // Its name has a former address. The node that was meant may have the data.
             client.disconnect(ClusterPlan.nameServerOf(peer));
             throw new IllegalStateException(
@@ -272,6 +280,13 @@ public final class Founding implements AutoCloseable {
                 servers.logEnds(),
                 last.isWaiting(),
                 last.absent());
+    }
+
+    /** Ends the wait for one of laterNodes. */
+    void goOnWithout(String laterNode) {
+        if (finding.absent().contains(laterNode) && withoutData.add(laterNode)) {
+            log.info("a machine that this node has waited for has no data node={}", laterNode);
+        }
     }
 
     /** Ends the wait. */

@@ -18,6 +18,12 @@ public final class NodeKeys {
                     .means("Host names or addresses of all nodes, in the same order on each.")
                     .build();
 
+    public static final ConfigKey LATER_NODES =
+            ConfigKey.string("laterNodes")
+                    .means(
+                            "Machines that may have been added. An empty node founds no cluster without them.")
+                    .build();
+
     public static final ConfigKey REPLICA_SETS =
             ConfigKey.integer("replicaSets")
                     .range(1, ClusterPlan.MAX_NODES)
@@ -54,7 +60,14 @@ public final class NodeKeys {
 
     public static ConfigKey[] all() {
         return new ConfigKey[] {
-            NODE_NAME, NODES, REPLICA_SETS, GENERATION, STATE_DIR, CONSOLE_PORT, CONSOLE_HOSTS
+            NODE_NAME,
+            NODES,
+            LATER_NODES,
+            REPLICA_SETS,
+            GENERATION,
+            STATE_DIR,
+            CONSOLE_PORT,
+            CONSOLE_HOSTS
         };
     }
 

@@ -4,6 +4,7 @@ import io.apogeemq.namesrv.route.PeerWatch;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.controller.FoundClusterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.PlanChange;
 import io.apogeemq.remoting.server.Reply;
 import java.util.Map;
@@ -47,7 +48,12 @@ public record NodeRequests(
             return;
         }
         if (request.code() == RequestCode.FOUND_CLUSTER) {
-            founding.force();
+            String without = request.fields().as(FoundClusterRequestHeader.class).without();
+            if (without.isEmpty()) {
+                founding.force();
+            } else {
+                founding.goOnWithout(without);
+            }
         }
         reply.succeedWith(
                 founding.state()

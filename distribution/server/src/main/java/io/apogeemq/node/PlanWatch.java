@@ -10,7 +10,9 @@ import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.StoredPlan;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -44,6 +46,7 @@ public final class PlanWatch implements AutoCloseable {
     private final Loop loop;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final AtomicReference<Plan> newest;
+    private final Set<String> unanswered = ConcurrentHashMap.newKeySet();
     private volatile NodeSettings node;
     private volatile Runnable onChange = () -> {};
     private Consumer<NodeSettings> servers; // set by start
@@ -152,7 +155,11 @@ public final class PlanWatch implements AutoCloseable {
             client.planAt(controller).thenAccept(it -> compareWithController(controller, it));
         }
         if (isRecorded) {
-            compareWithNode(nodes.get(Math.floorMod(turns, nodes.size())));
+            // An erased node waits only seconds for a plan. So each node is another's turn in every
+            // second, and a silent one is asked until it answers.
+            long turn = clock.millis() / INTERVAL.toMillis() + nodes.indexOf(self);
+            unanswered.add(nodes.get(Math.floorMod(turn, nodes.size())));
+            nodes.stream().filter(unanswered::contains).forEach(this::compareWithNode);
         } else {
             askAll(replacements::ask);
             if (turns % UNRECORDED_TURNS_TO_ASK == 0) {
@@ -177,6 +184,7 @@ public final class PlanWatch implements AutoCloseable {
                             if (newest.get().isNewerThan(theirs)) {
                                 client.offer(peer, newest.get());
                             }
+                            unanswered.remove(peer);
                         });
     }
 

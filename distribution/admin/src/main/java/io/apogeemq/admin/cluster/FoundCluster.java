@@ -46,6 +46,9 @@ public final class FoundCluster {
                 .flag(null, "force", "go on without absent nodes, and with empty or old stores")
                 .flag(null, "restored", "let restored stores lead; longer logs are set aside")
                 .flag(null, "longest", "let restored stores catch up with longer logs")
+                .value(
+                        "without",
+                        "one of laterNodes that has no data, so that no node waits for it")
                 .examples("--context cluster/admin", "--context cluster/admin --restored")
                 .runs(call -> new FoundCluster(call).run());
     }
@@ -56,6 +59,11 @@ public final class FoundCluster {
         }
         boolean decides = has("force") || has("restored") || has("longest");
         NodeStates states = survey();
+        if (has("without")) {
+            goOnWithout(call.arguments().require("without"), states);
+            call.pause(POLL.toNanos());
+            states = survey();
+        }
         if (has("force")) {
             ClusterPlan plan = states.layout().orElseThrow().now();
             states.absent().forEach(it -> SilentNode.requireDead(call, plan, it));
@@ -66,6 +74,21 @@ public final class FoundCluster {
             states = survey();
         }
         print(states);
+    }
+
+    private void goOnWithout(String machine, NodeStates states) {
+        if (states.nodes().stream().anyMatch(it -> it.nodes().contains(machine))) {
+            throw new CommandFailed(
+                    "'"
+                            + machine
+                            + "' is a node of the cluster; start it, or go on without its data with --force");
+        }
+        for (NodeState node : states.nodes()) {
+            if (node.absent().contains(machine)) {
+                String address = ClusterPlan.nameServerOf(node.name());
+                ServersSecret.atControllers(call, it -> it.foundClusterWithout(address, machine));
+            }
+        }
     }
 
     private boolean has(String flag) {
