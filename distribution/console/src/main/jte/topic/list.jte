@@ -80,7 +80,8 @@
     </label>
     <div class="fields">
       <label class="field"><span>${ui.t("topic.queuesPerBroker")}</span>
-        <input name="queues" type="number" value="8" min="1" max="65536" required>
+        <input name="queues" type="number" min="1" max="65536">
+        <small>${ui.t("topic.queuesPerBroker.hint")}</small>
       </label>
       <label class="field"><span>${ui.t("topic.messageType")}</span>
         <select name="messageType">

@@ -76,7 +76,7 @@ class ApplyTest {
                 apply("{topics: {no: {retention: 120m}}, groups: {billing: }}"));
         cluster.assertPrints("queues: 2 -> 3", apply("topics: {no: {queues: 3}}"));
         assertEquals(List.of(3, 3), queues("no"));
-        assertEquals(Map.of("retention", "2h"), copies("no").get(0).attributes());
+        assertEquals(Map.of("retention", "2h"), copies(admin, "no").get(0).attributes());
     }
 
     @Test
@@ -248,6 +248,45 @@ class ApplyTest {
     }
 
     @Test
+    @SuppressWarnings("try") // the other brokers only have to run
+    void givesANewTopicFewerQueuesOnMoreThanThreeSets() throws IOException {
+        try (var first = CommandServer.start(folder.resolve("a"));
+                var second =
+                        CommandServer.startBeside(
+                                first, "broker-b", folder.resolve("b"), Optional.empty());
+                var third =
+                        CommandServer.startBeside(
+                                first, "broker-c", folder.resolve("c"), Optional.empty());
+                var fourth =
+                        CommandServer.startBeside(
+                                first, "broker-d", folder.resolve("d"), Optional.empty());
+                var client = AdminClient.connect(first.nameServerAddress())) {
+
+            Deadline.awaitServers(
+                    () -> client.cluster().masters().size() == 4, () -> "a set is missing");
+            client.topics()
+                    .update(
+                            client.cluster().master("broker-a").address(),
+                            TopicConfig.named("begun").withQueueNums(8, 8));
+            String apply =
+                    apply(
+                            "topics: {wide: , begun: , named: {queues: 8}, three: {replicaSets: 3}, keyed: {order: true}}");
+
+            CommandLineRun.assertDone(CommandLineRun.at(first, apply.split(" ")));
+
+            assertEquals(List.of(6, 6, 6, 6), queues(client, "wide"));
+            assertEquals(List.of(8, 8, 8, 8), queues(client, "begun"));
+            assertEquals(List.of(8, 8, 8, 8), queues(client, "named"));
+            assertEquals(List.of(8, 8, 8), queues(client, "three"));
+            assertEquals(List.of(8), queues(client, "keyed"));
+            assertTrue(
+                    CommandLineRun.at(first, apply.split(" ")).out().contains("nothing to change"));
+        }
+        assertEquals(
+                List.of(5, 3, 2, 2), Stream.of(5, 9, 12, 26).map(Placement::queuesOnEach).toList());
+    }
+
+    @Test
     void bringsNothingToADrainedBroker() throws IOException {
         try (var own = new TwoBrokers(folder)) {
             own.assertFails(0, "", "brokerDrain -b broker-b --routeWait 0");
@@ -326,7 +365,7 @@ class ApplyTest {
                             "consumeModes: {" + name + ": POP}");
             String apply =
                     apply("topics: {%s: {%s}}\ngroups: {%1$s: {%s}}".formatted(name, topic, group));
-            List<TopicConfig> before = copies(name);
+            List<TopicConfig> before = copies(admin, name);
 
             var rival = CompletableFuture.runAsync(() -> assertRunsThrough(apply));
             assertRunsThrough(apply);
@@ -334,7 +373,7 @@ class ApplyTest {
 
             CommandLineRun again = cluster.run(apply);
             assertTrue(again.out().contains("nothing to change"), "seed " + seed + again);
-            List<TopicConfig> after = copies(name);
+            List<TopicConfig> after = copies(admin, name);
             if (!before.isEmpty()) {
                 assertTrue(after.get(0).readQueueNums() >= before.get(0).readQueueNums());
                 assertTrue(keptHours(after.get(0)) >= keptHours(before.get(0)));
@@ -376,12 +415,16 @@ class ApplyTest {
     }
 
     private static List<Integer> queues(String topic) {
-        return copies(topic).stream().map(TopicConfig::writeQueueNums).toList();
+        return queues(admin, topic);
     }
 
-    private static List<TopicConfig> copies(String topic) {
-        return admin.cluster().masters().stream()
-                .flatMap(it -> admin.cluster().contents(it.address()).topic(topic).stream())
+    private static List<Integer> queues(AdminClient client, String topic) {
+        return copies(client, topic).stream().map(TopicConfig::writeQueueNums).toList();
+    }
+
+    private static List<TopicConfig> copies(AdminClient client, String topic) {
+        return client.cluster().masters().stream()
+                .flatMap(it -> client.cluster().contents(it.address()).topic(topic).stream())
                 .toList();
     }
 }

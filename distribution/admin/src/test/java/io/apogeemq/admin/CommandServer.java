@@ -38,6 +38,11 @@ final class CommandServer {
 
     /** Another broker of the same cluster, named broker-b. */
     static StandaloneServer startSecond(StandaloneServer first, Path home, Optional<Path> config) {
+        return startBeside(first, "broker-b", home, config);
+    }
+
+    static StandaloneServer startBeside(
+            StandaloneServer first, String name, Path home, Optional<Path> config) {
         return StandaloneServer.start(
                 home,
                 0,
@@ -48,7 +53,7 @@ final class CommandServer {
                                         "bindAddress=127.0.0.1",
                                         "brokerIP1=127.0.0.1",
                                         "listenPort=0",
-                                        "brokerName=broker-b",
+                                        "brokerName=" + name,
                                         "namesrvAddr=" + first.nameServerAddress(),
                                         "mappedFileSizeCommitLog=16777216"))
                         .resolve(),

@@ -120,7 +120,7 @@ class ClusterApiTest {
                         "topic=sole-a&replicaSets=auto&messageType=fifo",
                         "topic=sole-b&replicaSets=auto&messageType=lite",
                         "topic=sole-c&replicaSets=auto&attributes=dedup.window%3D1m",
-                        "topic=sole-d&replicaSets=one")) {
+                        "topic=sole-d&queues=&replicaSets=one")) {
             assertEquals(1, api.json("/topics", form).arrayOrEmpty("brokers").size(), form);
         }
     }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Decides what one declared topic becomes on each replica set. What could lose messages or their order is left as it is, with a note.
@@ -27,12 +28,9 @@ import java.util.function.Predicate;
  * <p>Threads: confined to its creator.
  */
 final class TopicPlan {
-    private static final int DEFAULT_QUEUES = 8;
-
     private final Declarations.Entry<TopicConfig> entry;
     private final Optional<Integer> replicaSets;
     private final String name;
-    private final TopicConfig fresh; // as the file would create it
     private final List<ReplicaSet> sets;
     private final List<TopicConfig> existing;
     private final ImportPlan plan;
@@ -47,8 +45,6 @@ final class TopicPlan {
         this.entry = topic.entry();
         this.replicaSets = topic.replicaSets();
         this.name = entry.name();
-        this.fresh =
-                entry.over(TopicConfig.named(name).withQueueNums(DEFAULT_QUEUES, DEFAULT_QUEUES));
         this.sets = sets;
         this.existing = sets.stream().flatMap(it -> it.topic(name).stream()).toList();
         this.plan = plan;
@@ -90,7 +86,7 @@ final class TopicPlan {
     }
 
     private void place(List<TopicConfig> updated, Predicate<String> isUnused) {
-        boolean needsOneSet = Placement.needsOneSet(existing.isEmpty() ? fresh : updated.get(0));
+        boolean needsOneSet = Placement.needsOneSet(existing.isEmpty() ? fresh(1) : updated.get(0));
         int wanted = replicaSets.orElse(needsOneSet ? 1 : sets.size());
         if (existing.size() > wanted) {
             note(
@@ -105,6 +101,7 @@ final class TopicPlan {
                         .map(ReplicaSet::name)
                         .toList();
         List<String> added = Placement.choose(name, free, wanted - existing.size());
+        TopicConfig fresh = fresh(added.size());
         if (added.isEmpty()) {
             if (existing.isEmpty()) {
                 entry.place()
@@ -123,6 +120,20 @@ final class TopicPlan {
                             "topicExpand",
                             "-b " + String.join(",", added) + (needsOneSet ? " --keepOrder" : "")));
         }
+    }
+
+    /** As the file creates it. A topic that was begun for another number of sets keeps its queues. */
+    private TopicConfig fresh(int addedSets) {
+        int queues =
+                IntStream.rangeClosed(1, sets.size())
+                        .map(Placement::queuesOnEach)
+                        .filter(
+                                count ->
+                                        existing.stream()
+                                                .anyMatch(it -> it.writeQueueNums() == count))
+                        .findFirst()
+                        .orElse(Placement.queuesOnEach(addedSets));
+        return entry.over(TopicConfig.named(name).withQueueNums(queues, queues));
     }
 
     private TopicConfig changed(ReplicaSet set, TopicConfig old) {

@@ -14,9 +14,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 
-/** Chooses the replica sets of a new topic. Threads: stateless. */
+/** Chooses the replica sets and the queues of a new topic. Threads: stateless. */
 public final class Placement {
+    private static final int QUEUES_OF_TOPIC = 24;
+    private static final int MIN_QUEUES = 2;
+    private static final int MAX_QUEUES = 8;
+
     private Placement() {}
+
+    /** The queues on each of a topic's sets, if the user names no number. Each queue costs every consuming group a waiting pull. */
+    public static int queuesOnEach(int sets) {
+        int share = (QUEUES_OF_TOPIC - 1) / Math.max(1, sets) + 1;
+        return Math.max(MIN_QUEUES, Math.min(MAX_QUEUES, share));
+    }
 
     /** Order, channels and de-duplication hold within one replica set only. */
     public static boolean needsOneSet(TopicConfig topic) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +46,9 @@ public final class TopicChanges {
     /** A topic to create in a cluster. */
     public record Creation(
             @Required String topic,
-            @Doc("On each replica set") @Default("8") @Range(min = 1, max = 65_536) int queues,
+            @Doc("On each replica set; default: 8, or fewer on more than three sets")
+                    @Range(min = 1, max = 65_536)
+                    OptionalInt queues,
             Optional<TopicType> messageType,
             @Doc("Needed if there are several") String cluster,
             Attributes attributes,
@@ -111,17 +114,18 @@ public final class TopicChanges {
         attributes.values().removeIf(String::isEmpty);
         wanted.messageType()
                 .ifPresent(it -> attributes.put(TopicConfig.ATTRIBUTE_MESSAGE_TYPE, it.name()));
-        int queues = wanted.queues();
-        TopicConfig config =
-                TopicConfig.of(wanted.topic(), queues, queues, QueuePermission.READ_WRITE)
+        TopicConfig typed =
+                TopicConfig.of(wanted.topic(), 1, 1, QueuePermission.READ_WRITE)
                         .withAttributes(attributes);
         // A missing set may have the topic already.
         List<String> problems = roster.all().masters().wholeUnless(wanted.partial()).missing();
         List<BrokerNode> masters = masters(call, wanted.cluster());
         if (wanted.replicaSets() == ReplicaSets.ONE
-                || (wanted.replicaSets() == ReplicaSets.AUTO && Placement.needsOneSet(config))) {
+                || (wanted.replicaSets() == ReplicaSets.AUTO && Placement.needsOneSet(typed))) {
             masters = oneOf(call, masters, wanted.topic());
         }
+        int queues = wanted.queues().orElse(Placement.queuesOnEach(masters.size()));
+        TopicConfig config = typed.withQueueNums(queues, queues);
         Change change = new Change(masters);
         change.each(address -> admin.topics().update(address, config));
         Changes.requireAll(call, change, masters);
