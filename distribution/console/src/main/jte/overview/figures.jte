@@ -19,7 +19,7 @@
       @template.ui.stat(label = ui.t("overview.brokers"), value = (view.brokers() - view.brokersDown().size()) + " / " + view.brokers(), href = "/brokers", tone = view.brokersDown().isEmpty() ? "" : "bad", note = view.diskRatio().isPresent() ? ui.t("overview.disk", ui.percent(view.diskRatio().getAsDouble())) : "")
     </div>
     @if(!view.nodes().isEmpty())
-      @template.overview.nodes(ui = ui, nodes = view.nodes(), change = view.nodeChange().orElse(null))
+      @template.overview.nodes(ui = ui, nodes = view.nodes(), change = view.nodeChange().orElse(null), zones = view.zones().orElse(null))
     @endif
   </div>
   <div class="grid-2">

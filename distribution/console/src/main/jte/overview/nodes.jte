@@ -1,3 +1,4 @@
+@import io.apogeemq.admin.doctor.ZoneSafety.Verdict
 @import io.apogeemq.console.broker.Node
 @import io.apogeemq.console.broker.NodeChange
 @import io.apogeemq.console.frame.Link
@@ -6,6 +7,7 @@
 @param Ui ui
 @param List<Node> nodes
 @param NodeChange change
+@param Verdict zones
 <section class="card table-wrap">
   <table aria-label="${ui.t("overview.nodes")}">
     @if(change != null)
@@ -14,6 +16,7 @@
     <thead>
     <tr>
       <th scope="col"><h2>${ui.t("overview.nodes")}</h2></th>
+      @if(zones != null)<th scope="col">${ui.t("overview.node.zone")}</th>@endif
       <th scope="col">${ui.t("broker.state")}</th>
       <th scope="col">${ui.t("overview.node.release")}</th>
       <th scope="col">${ui.t("overview.node.leads")}</th>
@@ -27,6 +30,7 @@
       !{boolean isMoving = change != null && (change.joining().contains(node.name()) || change.leaving().contains(node.name()));}
       <tr data-node="${node.name()}">
         <th scope="row" class="name">${node.name()}@if(node.controller())<small>${ui.t("overview.node.controller")}</small>@endif</th>
+        @if(zones != null)<td>${node.zone().orElse(Ui.UNKNOWN)}</td>@endif
         <td>
           @if(!isMoving || node.up() || !isWhole)
             @template.ui.badge(tone = isWhole ? "ok" : node.up() ? "warn" : "bad", text = ui.t(isWhole ? "broker.up" : !node.up() ? "overview.node.none" : node.down().isEmpty() ? "broker.outOfSync" : "overview.node.partly"))
@@ -50,4 +54,7 @@
     @endfor
     </tbody>
   </table>
+  @if(zones != null)
+    <p id="node-zones">${ui.t("overview.zones." + zones.id())}</p>
+  @endif
 </section>

@@ -109,20 +109,35 @@ public final class Invocation implements AutoCloseable {
 
     /** A copy of a context may be older than the plan of the nodes. A change must then reach the present NameServers. */
     void followNodes() {
+        Context own = context().orElse(null);
+        planOfContext()
+                .filter(it -> !Set.copyOf(it.goal().nodes()).equals(Set.copyOf(own.nodes())))
+                .ifPresent(
+                        it -> {
+                            nameServers = it.goal().nameServers();
+                            warn(OLD_CONTEXT.formatted(nameServers, own.file()));
+                        });
+    }
+
+    /** Those of {@code --controllerAddress}. The controllers of a context may have moved to other nodes. */
+    public String controllers() {
+        String named = arguments.require("controllerAddress");
+        return isTyped("controllerAddress")
+                ? named
+                : planOfContext().map(it -> it.now().controllers()).orElse(named);
+    }
+
+    /** Empty unless the command goes to the nodes of its context, and those have recorded a plan. */
+    private Optional<Plan> planOfContext() {
         Context own = context().filter(it -> it.controllers().isPresent()).orElse(null);
         if (own == null || !own.nameServers().equals(nameServers)) {
-            return;
+            return Optional.empty();
         }
         var inspections = new Inspections(admin().connections(), Asked.TIMEOUT);
         Asked<NodeState> node = Asked.of(nameServers, inspections::anyNode);
         node = node.isSilent() ? Asked.of(nameServers, inspections::anyNode) : node; // a cold start
-        Plan.newestOf(node.answer().stream().toList())
-                .filter(it -> it.isRecorded() && own.nodes().stream().allMatch(it::knows))
-                .filter(it -> !Set.copyOf(it.goal().nodes()).equals(Set.copyOf(own.nodes())))
-                .ifPresent(it -> nameServers = it.goal().nameServers());
-        if (!own.nameServers().equals(nameServers)) {
-            warn(OLD_CONTEXT.formatted(nameServers, own.file()));
-        }
+        return Plan.newestOf(node.answer().stream().toList())
+                .filter(it -> it.isRecorded() && own.nodes().stream().allMatch(it::knows));
     }
 
     /** The context that the option or the variable names. */

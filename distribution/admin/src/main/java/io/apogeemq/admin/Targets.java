@@ -244,8 +244,7 @@ public final class Targets extends Change {
 
     /** The controllers of {@code --controllerAddress}, a list like that of the NameServers. */
     public static Targets ofControllers(Invocation call) {
-        List<String> addresses =
-                List.of(call.arguments().require("controllerAddress").split("[;,\\s]+"));
+        List<String> addresses = List.of(call.controllers().split("[;,\\s]+"));
         return new Targets("controllers", addresses);
     }
 

@@ -104,7 +104,7 @@ class ChangeWalkTest {
             deleteKvConfig electMaster cleanBrokerMetadata addController removeController
             updateControllerConfig migrate archiveAdopt archiveRemove archiveForget archiveRelease
             copyUser copyAcl copyJobs topicMove brokerDrain sendMessage timerRecall
-            resumeCheckHalfMessage queryMsgById queryMsgByUniqueKey addNode removeNode
+            resumeCheckHalfMessage queryMsgById queryMsgByUniqueKey addNode removeNode spreadZones
             """;
 
     /** It compares two sites, and has its own tests for a missing set. */

@@ -126,6 +126,7 @@ class DeadNodesTest {
                             new Node(
                                     "127.0.1.3",
                                     Optional.empty(),
+                                    Optional.empty(),
                                     false,
                                     true,
                                     List.of(),

@@ -6,6 +6,7 @@ import io.apogeemq.admin.setup.ReplaceNodeOverClient;
 import io.apogeemq.admin.setup.RunningNodes;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
+import io.apogeemq.node.Zones;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -152,7 +153,7 @@ final class NodeMachines {
     }
 
     private Terminal startAdding(List<String> names) {
-        return start("addNode " + names, it -> it.adding(names));
+        return start("addNode " + names, it -> it.adding(names, Zones.NONE));
     }
 
     private Terminal startRemoving(List<String> names) {

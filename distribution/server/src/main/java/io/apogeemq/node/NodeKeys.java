@@ -12,6 +12,13 @@ public final class NodeKeys {
     public static final ConfigKey NODE_NAME =
             ConfigKey.string("nodeName").means("Which of the nodes this one is.").build();
 
+    public static final ConfigKey ZONE =
+            ConfigKey.string("nodeZone")
+                    .checkedBy(it -> it.isEmpty() ? Optional.empty() : Zones.expectedOf(it))
+                    .means(
+                            "The availability zone or rack of this machine. Copies move only with spreadZones or a change of the machines.")
+                    .build();
+
     public static final ConfigKey NODES =
             ConfigKey.string("nodes")
                     .checkedBy(NodeKeys::expectedOfNodes)
@@ -61,6 +68,7 @@ public final class NodeKeys {
     public static ConfigKey[] all() {
         return new ConfigKey[] {
             NODE_NAME,
+            ZONE,
             NODES,
             LATER_NODES,
             REPLICA_SETS,

@@ -57,6 +57,7 @@ public record NodeRequests(
         }
         reply.succeedWith(
                 founding.state()
+                        .inZone(watch.settings().zone())
                         .withPlan(
                                 watch.settings().recorded().text(),
                                 roomBytes.getAsLong(),

@@ -180,6 +180,11 @@ public final class NodeSettings {
         return given.text(NodeKeys.NODE_NAME);
     }
 
+    /** Empty if it has none. */
+    public String zone() {
+        return given.text(NodeKeys.ZONE);
+    }
+
     int generation() {
         return given.intOf(NodeKeys.GENERATION);
     }

@@ -86,6 +86,11 @@ public record Plan(
         return now.equals(goal);
     }
 
+    /** Whether servers move, but no node joins or leaves. */
+    public boolean isRearranging() {
+        return !isDone() && joining.isEmpty() && leaving().isEmpty();
+    }
+
     /** The nodes that the present goal removes. */
     public List<String> leaving() {
         return now.nodes().stream().filter(it -> !goal.nodes().contains(it)).toList();

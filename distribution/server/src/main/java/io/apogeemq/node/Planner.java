@@ -11,24 +11,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
  * Chooses where the members and controllers of a cluster go when its machines change. It counts members, not their bytes.
- * Each method returns the next version of the plan.
+ * Keeping them in different {@link Zones} goes before an even load. Each method returns the next version of the plan.
  *
  * <p>Threads: pure functions. Errors: {@link IllegalArgumentException} with a sentence for the operator.
  */
 public final class Planner {
     private final List<String> nodes;
+    private final Zones zones;
     private final List<ReplicaSet> sets = new ArrayList<>();
     private final Map<String, String> controllers;
     private int nextController;
 
     /** Begins with what these nodes have now. */
-    private Planner(Plan plan, List<String> nodes) {
+    private Planner(Plan plan, List<String> nodes, Zones zones) {
         this.nodes = nodes;
+        this.zones = zones;
         this.controllers = new HashMap<>(plan.now().controllerIds());
         this.nextController = plan.nextController();
         controllers.keySet().retainAll(nodes);
@@ -36,7 +39,7 @@ public final class Planner {
     }
 
     /** If each node leads a set, so will each new one. */
-    public static Plan add(Plan plan, List<String> names) {
+    public static Plan add(Plan plan, List<String> names, Zones zones) {
         requireDone(plan, names);
         ClusterPlan now = plan.now();
         for (String name : names) {
@@ -50,12 +53,11 @@ public final class Planner {
                     "two nodes would stop when either fails, so add two at once");
         }
         ClusterPlan wider = now.withNodes(all);
-        var next = new Planner(plan, all);
+        var next = new Planner(plan, all, zones);
         if (now.replicaSets() >= now.nodes().size()) {
             names.stream().limit(Math.max(0, all.size() - now.replicaSets())).forEach(next::addSet);
         }
-        next.fill();
-        next.spreadMembers();
+        next.repair();
         Map<String, Integer> generations = new HashMap<>(plan.generations());
         names.forEach(name -> generations.put(name, plan.generation(name) + 1));
         return new Plan(
@@ -63,7 +65,7 @@ public final class Planner {
     }
 
     /** Their sets live on. */
-    public static Plan remove(Plan plan, List<String> names) {
+    public static Plan remove(Plan plan, List<String> names, Zones zones) {
         requireDone(plan, names);
         names.forEach(name -> requireNode(plan, name));
         List<String> left = plan.now().nodes().stream().filter(it -> !names.contains(it)).toList();
@@ -71,15 +73,28 @@ public final class Planner {
             throw new IllegalArgumentException(
                     "fewer than three nodes would be left, and those stop when one fails; add a node first, or use replaceNode");
         }
-        var next = new Planner(plan, left);
+        var next = new Planner(plan, left, zones);
         next.fill();
-        return new Plan(
-                plan.version() + 1,
-                plan.now(),
-                next.goal(),
-                List.of(),
-                plan.generations(),
-                next.nextController);
+        return next.after(plan);
+    }
+
+    /** Puts each set and the controllers into as many zones as there are. Returns the same plan if nothing has to move. */
+    public static Plan spread(Plan plan, Zones zones) {
+        requireDone(plan, plan.now().nodes());
+        if (plan.now().nodes().size() < COPIES) {
+            return plan;
+        }
+        var next = new Planner(plan, plan.now().nodes(), zones);
+        next.repair();
+        Plan spread = next.after(plan);
+        return spread.isDone() ? plan : spread;
+    }
+
+    /** Whether each set and the controllers are in as many zones as they can be. */
+    public static boolean isSpread(ClusterPlan layout, Zones zones) {
+        long most = Math.min(COPIES, zones.count(layout.nodes()));
+        return zones.count(layout.controllerNodes()) >= most
+                && layout.sets().stream().allMatch(it -> zones.count(it.nodes()) >= most);
     }
 
     /**
@@ -161,45 +176,98 @@ public final class Planner {
         sets.add(ReplicaSet.numbered(sets.size(), List.of(leader), sets.get(0).brokerName()));
     }
 
+    /** While a node lacks its zone, a move could as well do harm. */
+    private void repair() {
+        if (zones.lackedBy(nodes).isEmpty()) {
+            for (int i = 0; i < sets.size(); i++) {
+                sets.set(i, sets.get(i).on(withoutSurplus(sets.get(i).nodes())));
+            }
+            controllers.keySet().retainAll(withoutSurplus(within(controllers.keySet(), nodes)));
+        }
+        fill();
+        while (spreadOneMember()) {
+            // Each turn makes the members more even, so this ends.
+        }
+    }
+
+    /** Frees a place for each zone that could have one. The first stays: it leads its set, or contexts name its controller. */
+    private List<String> withoutSurplus(List<String> places) {
+        List<String> kept = new ArrayList<>(places);
+        long unusedZones = Math.min(COPIES, zones.count(nodes)) - zones.count(places);
+        while (kept.size() + unusedZones > COPIES) {
+            kept.remove(
+                    kept.stream()
+                            .skip(1)
+                            .filter(it -> zones.inZoneOf(it, kept) > 1)
+                            .max(Comparator.comparingLong(this::members))
+                            .orElseThrow());
+        }
+        return kept;
+    }
+
     /** Gives each set and the controllers three nodes. */
     private void fill() {
         for (int i = 0; i < sets.size(); i++) {
             while (sets.get(i).nodes().size() < COPIES) {
-                ReplicaSet set = sets.get(i);
-                sets.set(
-                        i,
-                        set.plus(
-                                nodes.stream()
-                                        .filter(it -> !set.nodes().contains(it))
-                                        .min(Comparator.comparingLong(this::members))
-                                        .orElseThrow()));
+                sets.set(i, sets.get(i).plus(nextBeside(sets.get(i).nodes(), this::members)));
             }
         }
-        for (String node : nodes) {
-            if (controllers.size() < COPIES && !controllers.containsKey(node)) {
-                controllers.put(node, "n" + nextController++);
-            }
+        while (controllers.size() < COPIES) {
+            controllers.put(
+                    nextBeside(controllers.keySet(), nodes::indexOf), "n" + nextController++);
         }
     }
 
-    /** A node that leads too many sets gives one of them away, and otherwise only slaves move. */
-    private void spreadMembers() {
+    /** The node of the lowest rank in the zones that these use least. */
+    private String nextBeside(Collection<String> taken, ToLongFunction<String> rank) {
+        return nodes.stream()
+                .filter(it -> !taken.contains(it))
+                .min(
+                        Comparator.comparingLong((String it) -> zones.inZoneOf(it, taken))
+                                .thenComparingLong(rank))
+                .orElseThrow();
+    }
+
+    private boolean spreadOneMember() {
         Comparator<String> byMembers = Comparator.comparingLong(this::members);
-        while (true) {
-            String from = nodes.stream().max(byMembers).orElseThrow();
-            String to = nodes.stream().min(byMembers).orElseThrow();
-            if (members(from) - members(to) <= 1) {
-                return;
+        List<String> idlestFirst = nodes.stream().sorted(byMembers).toList();
+        for (String from : nodes.stream().sorted(byMembers.reversed()).toList()) {
+            for (String to : idlestFirst) {
+                if (members(from) - members(to) <= 1) {
+                    break;
+                }
+                if (moveMember(from, to)) {
+                    return true;
+                }
             }
-            ReplicaSet set =
-                    sets.stream()
-                            .filter(it -> it.nodes().contains(from) && !it.nodes().contains(to))
-                            .max(
-                                    Comparator.comparing((ReplicaSet it) -> leadsFewer(to, it))
-                                            .thenComparing(it -> !it.preferredNode().equals(from)))
-                            .orElseThrow();
-            sets.set(sets.indexOf(set), set.minus(from).plus(to));
         }
+        return false;
+    }
+
+    /** A node that leads too many sets gives one of them away, and otherwise only slaves move. No set loses a zone. */
+    private boolean moveMember(String from, String to) {
+        Optional<ReplicaSet> set =
+                sets.stream()
+                        .filter(it -> it.nodes().contains(from) && !it.nodes().contains(to))
+                        .filter(
+                                it ->
+                                        zones.count(it.minus(from).plus(to).nodes())
+                                                >= zones.count(it.nodes()))
+                        .max(
+                                Comparator.comparing((ReplicaSet it) -> leadsFewer(to, it))
+                                        .thenComparing(it -> !it.preferredNode().equals(from)));
+        set.ifPresent(it -> sets.set(sets.indexOf(it), it.minus(from).plus(to)));
+        return set.isPresent();
+    }
+
+    private Plan after(Plan plan) {
+        return new Plan(
+                plan.version() + 1,
+                plan.now(),
+                goal(),
+                List.of(),
+                plan.generations(),
+                nextController);
     }
 
     private ClusterPlan goal() {

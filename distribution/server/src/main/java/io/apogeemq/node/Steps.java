@@ -134,11 +134,12 @@ record Steps(Plan plan, Set<String> voters, Map<String, Group> sets, Map<String,
                                         .map(it -> new Wait(Stage.COPYING, set.brokerName(), it)));
     }
 
+    /** Of two that join, one in a zone that the set lacks goes first. */
     private Step add(ReplicaSet set, ReplicaSet wanted) {
         String node =
                 wanted.nodes().stream()
                         .filter(it -> !set.nodes().contains(it))
-                        .findFirst()
+                        .min(Comparator.comparing(it -> membersInZoneOf(it, set)))
                         .orElseThrow();
         if (!nodes.containsKey(node)) {
             return new Wait(Stage.AWAITS_NODE, set.brokerName(), node);
@@ -148,17 +149,23 @@ record Steps(Plan plan, Set<String> voters, Map<String, Group> sets, Map<String,
                 : new Advance(plan.now().with(set.plus(node)));
     }
 
-    /** Of two that leave, one that is not in sync goes first. */
+    /** Of two that leave, one that is not in sync goes first, and then one whose zone has another member. */
     private Step drop(ReplicaSet set, ReplicaSet wanted) {
         ReplicaSet left =
                 set.minus(
                         set.nodes().stream()
                                 .filter(it -> !wanted.nodes().contains(it))
-                                .min(Comparator.comparing(it -> isInSync(set, it)))
+                                .min(
+                                        Comparator.comparing((String it) -> isInSync(set, it))
+                                                .thenComparing(it -> -membersInZoneOf(it, set)))
                                 .orElseThrow());
         boolean hasPreferred = left.nodes().contains(wanted.preferredNode());
         return new Advance(
                 plan.now().with(hasPreferred ? left.ledBy(wanted.preferredNode()) : left));
+    }
+
+    private long membersInZoneOf(String node, ReplicaSet set) {
+        return Zones.toldBy(nodes.values()).inZoneOf(node, set.nodes());
     }
 
     /** A new set begins only when all its members are there. */

@@ -51,7 +51,7 @@ class NodeSettingsTest {
     void followsTheNewerCopyOfItsPlanAndNeverItsListAgain() throws IOException {
         NodeSettings written = read("");
         use(written);
-        Plan first = Planner.add(written.recorded(), List.of("d"));
+        Plan first = Planner.add(written.recorded(), List.of("d"), Zones.NONE);
         Plan second = first.at(first.goal());
         Path inFolder = Files.writeString(folder.resolve(NodeFiles.PLAN), first.text());
         Path besideData = Files.writeString(folder.resolve("data/plan"), second.text());

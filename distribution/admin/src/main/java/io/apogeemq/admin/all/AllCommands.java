@@ -133,6 +133,7 @@ public final class AllCommands implements CommandList {
                 FoundCluster.command(),
                 ChangeNodes.add(),
                 ChangeNodes.remove(),
+                ChangeNodes.spread(),
                 ReplaceNode.command(),
                 RenewCertificates.command(),
                 StatusCommand.command(),

@@ -3,6 +3,7 @@ package io.apogeemq.admin.cluster;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.WaitProgress;
 import io.apogeemq.admin.doctor.ChangingNodes;
@@ -26,7 +27,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The command checkNodes: whether the cluster is whole, or could do without one node. */
+/** The command checkNodes: whether the cluster is whole, or could do without one node or zone. */
 public final class CheckNodes {
     private static final Duration POLL = Duration.ofMillis(300);
     private static final int MAX_WAIT_SECONDS = 86_400;
@@ -37,7 +38,11 @@ public final class CheckNodes {
      * @param layout of the nodes, if the question is whether the cluster is whole
      * @param stage how far the cluster has come, without advice
      */
-    private record Look(List<String> obstacles, Optional<NodeLayout> layout, String stage) {
+    private record Look(
+            Optional<PlannedStop> stop,
+            List<String> obstacles,
+            Optional<NodeLayout> layout,
+            String stage) {
         Optional<PlanProgress> progress() {
             return layout.flatMap(NodeLayout::progress);
         }
@@ -60,67 +65,78 @@ public final class CheckNodes {
 
     public static Command command() {
         return Command.named("checkNodes", Subject.CLUSTER)
-                .purpose("say whether the cluster is whole, or whether a node may stop")
+                .purpose("say whether the cluster is whole, or whether a node or zone may stop")
                 .required("a", "controllerAddress", "any controller, host:port")
-                .value("stop", "the node that is to stop, as the servers' addresses name it")
+                .with(
+                        OptionTexts.atMostOneOf(
+                                OptionTexts.value(
+                                        "stop",
+                                        "the node that is to stop, as the servers' addresses name it"),
+                                OptionTexts.value(
+                                        "stopZone", "the zone whose nodes are to stop together")))
                 .value("wait", "seconds to wait for a yes (default: 0)")
-                .examples("-a mq1:9878 --stop mq2", "-a mq1:9878 --wait 600")
+                .examples(
+                        "-a mq1:9878 --stop mq2",
+                        "-a mq1:9878 --stopZone b",
+                        "-a mq1:9878 --wait 600")
                 .runs(CheckNodes::run);
     }
 
     private static void run(Invocation call) {
-        Optional<String> node =
-                call.arguments().has("stop")
-                        ? Optional.of(call.arguments().require("stop"))
-                        : Optional.empty();
         int seconds = call.arguments().intOr("wait", 0, 0, MAX_WAIT_SECONDS);
         long deadline = call.clock().nanoTime() + Duration.ofSeconds(seconds).toNanos();
         var progress = new WaitProgress(call.clock(), call::warn);
-        Look look = look(call, node);
+        Look look = look(call);
         while (!look.obstacles().isEmpty() && call.clock().nanoTime() - deadline < 0) {
             progress.report(look.step(), call.withAdvice(look.obstacles().get(0)));
             call.pause(POLL.toNanos());
-            look = look(call, node);
+            look = look(call);
         }
         call.adviseContextAfter(String.join(" ", look.obstacles()));
-        print(call, node, look);
+        print(call, look);
     }
 
     /** The step of a plan comes first, and then what nodes and their replica sets wait for. */
-    private static Look look(Invocation call, Optional<String> node) {
+    private static Look look(Invocation call) {
         NodeStates states =
                 call.hasNameServers()
                         ? NodeStates.ask(call.admin(), call.fanout())
                         : NodeStates.NONE;
-        Optional<NodeLayout> layout = states.layout().filter(it -> node.isEmpty());
+        Optional<PlannedStop> stop = PlannedStop.of(call, states);
+        Optional<NodeLayout> layout = states.layout().filter(it -> stop.isEmpty());
         List<String> obstacles = new ArrayList<>();
         layout.flatMap(ChangingNodes::progressOf)
                 .ifPresent(it -> obstacles.add(ChangingNodes.words(it)));
-        Look found = askControllers(call, node, states);
+        Look found = askControllers(call, stop, states);
         if (!found.obstacles().isEmpty()) {
             obstacles.addAll(states.withSets(call.admin()).obstacles());
         }
         obstacles.addAll(found.obstacles());
         return new Look(
-                obstacles, layout, states.absent().isEmpty() ? found.stage() : states.attendance());
+                stop,
+                obstacles,
+                layout,
+                states.absent().isEmpty() ? found.stage() : states.attendance());
     }
 
-    private static Look askControllers(Invocation call, Optional<String> node, NodeStates states) {
+    private static Look askControllers(
+            Invocation call, Optional<PlannedStop> stop, NodeStates states) {
         Optional<Plan> plan = states.recorded();
         String controllers = plan.isPresent() ? states.controllers() : controllers(call, states);
         try {
             NodeSurvey survey = NodeSurvey.take(call.admin(), controllers, plan);
             List<String> obstacles =
                     new ArrayList<>(
-                            node.isPresent()
-                                    ? survey.againstStopOf(node.get())
+                            stop.isPresent()
+                                    ? stop.get().obstaclesIn(survey)
                                     : survey.gaps(
                                             call.context().map(Context::nodes).orElse(List.of())));
             // Just after addNode or removeNode, only the controllers have the plan.
             obstacles.addAll(0, states.behind(controllers, call.admin()));
-            return new Look(obstacles, Optional.empty(), survey.stage());
+            return new Look(stop, obstacles, Optional.empty(), survey.stage());
         } catch (MqException e) { // also a refusal: controllers know no user until a master runs
             return new Look(
+                    stop,
                     List.of("the state of the cluster is not known: " + e.getMessage()),
                     Optional.empty(),
                     states.attendance());
@@ -163,16 +179,19 @@ public final class CheckNodes {
                                                 String.join(", ", keys)));
     }
 
-    private static void print(Invocation call, Optional<String> node, Look look) {
+    private static void print(Invocation call, Look look) {
+        Optional<String> subject = look.stop().map(PlannedStop::subject);
         List<String> obstacles = look.obstacles();
-        String yes = node.map(it -> it + " may stop now.").orElse("The cluster is whole.");
-        String no = node.map(it -> it + " must not stop now:").orElse("The cluster is not whole:");
+        String yes = subject.map(it -> it + " may stop now.").orElse("The cluster is whole.");
+        String no =
+                subject.map(it -> it + " must not stop now:").orElse("The cluster is not whole:");
         List<String> restarts = restarts(call);
         call.answerMembers(
                 json -> {
                     json.member("ok", obstacles.isEmpty())
                             .strings("obstacles", obstacles)
                             .strings("awaitingRestart", restarts);
+                    look.stop().ifPresent(it -> json.strings("nodes", it.nodes()));
                     look.progress().ifPresent(it -> json.member("progress", it));
                 },
                 out -> {

@@ -38,12 +38,12 @@ public final class CleanBrokerMetadata {
             throw new UsageProblem("-b '" + ids + "' must be ids separated by ';', e.g. '1;2'");
         }
         controllers.forgetBrokers(
-                call.arguments().require("controllerAddress"),
+                call.controllers(),
                 call.arguments().text("clusterName").orElse(""),
                 name,
                 ids,
                 call.arguments().has("cleanLivingBroker"));
-        if (isForgotten(controllers, call.arguments().require("controllerAddress"), name, ids)) {
+        if (isForgotten(controllers, call.controllers(), name, ids)) {
             (call.hasNameServers()
                             ? Retirement.announce(call.admin(), name)
                             : Optional.of(Retirement.advice(name)))

@@ -48,7 +48,7 @@ public final class ControllerMembers {
     }
 
     private static String controller(Invocation call) {
-        return call.arguments().require("controllerAddress");
+        return call.controllers();
     }
 
     private static void runAdd(Invocation call) {

@@ -26,9 +26,7 @@ public final class ElectMaster {
         String cluster = call.arguments().require("clusterName");
         String name = call.arguments().require("brokerName");
         long id = call.arguments().longOr("brokerId", 0, 1, Long.MAX_VALUE);
-        MasterHeader master =
-                controllers.electMaster(
-                        call.arguments().require("controllerAddress"), cluster, name, id);
+        MasterHeader master = controllers.electMaster(call.controllers(), cluster, name, id);
         call.answerMembers(
                 json ->
                         json.member("brokerName", name)

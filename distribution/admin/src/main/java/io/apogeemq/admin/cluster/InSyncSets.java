@@ -32,10 +32,7 @@ public final class InSyncSets {
 
     private static void show(Invocation call) {
         List<String> names = brokerNames(call);
-        SyncStateData groups =
-                call.admin()
-                        .controllers()
-                        .groups(call.arguments().require("controllerAddress"), names);
+        SyncStateData groups = call.admin().controllers().groups(call.controllers(), names);
         call.answer(
                 groups,
                 out ->

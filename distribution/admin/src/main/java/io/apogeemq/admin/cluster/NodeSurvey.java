@@ -179,8 +179,9 @@ record NodeSurvey(
                 .toList();
     }
 
-    /** What would stop working without this node. */
-    List<String> againstStopOf(String node) {
+    /** What would stop working without these nodes. */
+    List<String> againstStopOf(String... names) {
+        List<String> nodes = List.of(names);
         List<String> hosts =
                 Stream.of(
                                 controllers.keySet().stream(),
@@ -193,23 +194,25 @@ record NodeSurvey(
                         .distinct()
                         .sorted()
                         .toList();
-        if (!hosts.contains(node) && plan.filter(it -> it.knows(node)).isEmpty()) {
-            throw new UsageProblem(
-                    "--stop: no server runs on '"
-                            + node
-                            + "'; the nodes are "
-                            + String.join(", ", hosts));
+        for (String node : nodes) {
+            if (!hosts.contains(node) && plan.filter(it -> it.knows(node)).isEmpty()) {
+                throw new UsageProblem(
+                        "--stop: no server runs on '"
+                                + node
+                                + "'; the nodes are "
+                                + String.join(", ", hosts));
+            }
         }
         List<String> obstacles = new ArrayList<>();
-        if (2 * workingBeside(node, controllers) <= controllers.size()) {
+        if (2 * workingBeside(nodes, controllers) <= controllers.size()) {
             obstacles.add("the other controllers would have no majority");
-        } else if (plan.filter(it -> needsForNextControllers(it, node)).isPresent()) {
+        } else if (plan.filter(it -> needsForNextControllers(it, nodes)).isPresent()) {
             obstacles.add("the controllers are moving, and the new group would have no majority");
         }
-        if (workingBeside(node, nameServers) == 0) {
+        if (workingBeside(nodes, nameServers) == 0) {
             obstacles.add("no other NameServer knows every master");
         }
-        Predicate<Replica> isThere = it -> hostOf(it.brokerAddress()).equals(node);
+        Predicate<Replica> isThere = it -> nodes.contains(hostOf(it.brokerAddress()));
         sets.forEach(
                 (name, set) -> {
                     long left =
@@ -238,17 +241,17 @@ record NodeSurvey(
     }
 
     /** Once they have been started, the controllers of the goal may become the group at any moment. */
-    private boolean needsForNextControllers(Plan plan, String node) {
+    private boolean needsForNextControllers(Plan plan, List<String> nodes) {
         List<String> next = plan.goal().controllerNodes();
         long left =
                 next.stream()
                         .filter(
                                 it ->
-                                        !it.equals(node)
+                                        !nodes.contains(it)
                                                 && controllers.getOrDefault(
                                                         ClusterPlan.controllerOf(it), false))
                         .count();
-        return next.contains(node)
+        return next.stream().anyMatch(nodes::contains)
                 && plan.now().controllerNodes().containsAll(next)
                 && 2 * left <= next.size();
     }
@@ -295,9 +298,9 @@ record NodeSurvey(
         return servers.keySet().stream().filter(it -> !servers.get(it));
     }
 
-    private static long workingBeside(String node, Map<String, Boolean> servers) {
+    private static long workingBeside(List<String> nodes, Map<String, Boolean> servers) {
         return servers.keySet().stream()
-                .filter(it -> servers.get(it) && !hostOf(it).equals(node))
+                .filter(it -> servers.get(it) && !nodes.contains(hostOf(it)))
                 .count();
     }
 }

@@ -5,11 +5,13 @@ import io.apogeemq.admin.doctor.ClusterHealth;
 import io.apogeemq.admin.doctor.ClusterHealth.Attendance;
 import io.apogeemq.admin.doctor.NodeLayout;
 import io.apogeemq.admin.doctor.ServerHealth;
+import io.apogeemq.admin.doctor.ZoneSafety;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.admin.group.GroupTable;
 import io.apogeemq.admin.output.BrokerRow;
 import io.apogeemq.admin.output.TextTable;
+import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /** What {@code status} prints. The text shortens names to fit in 100 columns; the JSON does not. */
@@ -25,6 +28,7 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
     private static final int WIDTH = 100;
     private static final int NAME_WIDTH = 32;
     private static final int RELEASE_WIDTH = 14;
+    private static final int ZONE_WIDTH = 13;
     private static final int SETS_WIDTH = 32;
     private static final int TOP_GROUPS = 5;
     private static final int TOP_FINDINGS = 3;
@@ -39,12 +43,23 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
 
     private void printServers(PrintStream out) {
         String domain = longDomain();
-        TextTable.of(health.servers())
-                .column(
-                        health.isOfNodes() ? "#Node" : "#Broker",
-                        0,
-                        it -> TextTable.shortened(it.name().replace(domain, ""), NAME_WIDTH))
-                .column(
+        Function<ServerHealth, String> name =
+                it -> TextTable.shortened(it.name().replace(domain, ""), NAME_WIDTH);
+        Zones zones = health.zoneSafety().zones();
+        var servers =
+                TextTable.of(health.servers())
+                        .column(health.isOfNodes() ? "#Node" : "#Broker", 0, name);
+        if (!zones.isEmpty()) {
+            servers =
+                    servers.column(
+                            "#Zone",
+                            0,
+                            it ->
+                                    TextTable.shortened(
+                                            zones.of(it.name()).orElse(NONE), ZONE_WIDTH));
+        }
+        int setsWidth = zones.isEmpty() ? SETS_WIDTH : SETS_WIDTH - ZONE_WIDTH - 2;
+        servers.column(
                         "#Release",
                         0,
                         it ->
@@ -53,7 +68,7 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
                                         : TextTable.shortened(it.release(), RELEASE_WIDTH))
                 .column("#State", 0, it -> it.state().id())
                 .column("#Disk", 0, it -> percent(it.diskRatio()))
-                .column("#Leads", 0, it -> TextTable.shortened(leads(it), SETS_WIDTH))
+                .column("#Leads", 0, it -> TextTable.shortened(leads(it), setsWidth))
                 .print(out);
         if (!domain.isEmpty()) {
             line(out, "Domain", domain.substring(1));
@@ -62,6 +77,9 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
         line(out, "NameServers", text(health.nameServers()));
         if (health.controllers().known() > 0) {
             line(out, "Controllers", text(health.controllers()));
+        }
+        if (!zones.isEmpty()) {
+            line(out, "Zones", text(health.zoneSafety().verdict()));
         }
         if (!health.withoutMaster().isEmpty()) {
             line(out, "No master", String.join(", ", health.withoutMaster()));
@@ -168,6 +186,9 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
                 .member("groups", table.groups().size())
                 .member("lag", sum(GroupSummaries::lag))
                 .member("openDeadLetters", sum(it -> it.deadLetters().open()));
+        if (!health.zoneSafety().zones().isEmpty()) {
+            out.member("zones", health.zoneSafety());
+        }
         table.mostBehind(TOP_GROUPS).write(out, "groupsBehind");
         Diagnosis diagnosis = health.diagnosis();
         out.member("verdict", diagnosis.verdict().id()).name("findings").beginObject();
@@ -215,6 +236,19 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
 
     private static String text(Attendance servers) {
         return servers.up() + " of " + servers.known() + " up";
+    }
+
+    private static String text(ZoneSafety.Verdict zones) {
+        return switch (zones) {
+            case NO_ZONES, INCOMPLETE ->
+                    "not known whether one may fail, since some nodes have no nodeZone";
+            case ONE_ZONE -> "all nodes are in one zone, which must not fail";
+            case TWO_ZONES -> "NOT safe, since it takes three zones to survive the loss of any";
+            case UNSAFE ->
+                    "NOT safe, since one has the majority of a replica set or of the controllers";
+            case UNKNOWN -> "not known whether one may fail, since some nodes don't answer";
+            case SAFE -> "with this layout, any one zone may fail";
+        };
     }
 
     private static String percent(OptionalDouble ratio) {

@@ -103,7 +103,7 @@ public final class ChangingNodes {
 
     private static void addStep(Finding.Builder finding, PlanProgress step, NodeLayout layout) {
         String node = step.node();
-        String change = layout.plan().joining().isEmpty() ? "removeNode" : "addNode";
+        String change = commandOf(layout.plan());
         finding.text("set", step.set()).text("change", change);
         switch (step.stage()) {
             case COPYING -> finding.text("copying", node);
@@ -137,6 +137,13 @@ public final class ChangingNodes {
         if (step.secondsLeft() > 0 && !step.stage().isWait()) {
             finding.millis("millisLeft", TimeUnit.SECONDS.toMillis(step.secondsLeft()));
         }
+    }
+
+    private static String commandOf(Plan plan) {
+        if (plan.isRearranging()) {
+            return "spreadZones";
+        }
+        return plan.joining().isEmpty() ? "removeNode" : "addNode";
     }
 
     private void replaceEffects(Findings findings) {

@@ -29,6 +29,7 @@ public record ClusterHealth(
         List<BrokerRow> answering,
         List<String> withoutMaster,
         Map<String, List<GroupSummary>> groups,
+        ZoneSafety zoneSafety,
         Diagnosis diagnosis) {
     /** How many servers of a kind answer. */
     public record Attendance(long up, long known) implements JsonBody {
@@ -82,6 +83,7 @@ public record ClusterHealth(
                         .toList(),
                 List.copyOf(withoutMaster),
                 Map.copyOf(groups),
+                layout.map(NodeLayout::zoneSafety).orElse(ZoneSafety.NONE),
                 diagnosis);
     }
 }

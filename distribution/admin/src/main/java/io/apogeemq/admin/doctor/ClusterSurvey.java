@@ -108,9 +108,9 @@ public final class ClusterSurvey {
         }
         List<NodeState> nodes = new ArrayList<>();
         Asked.of(nameServers(), inspections::anyNode).answer().ifPresent(nodes::add);
-        if (Plan.newestOf(nodes)
-                .filter(it -> !it.isDone())
-                .isPresent()) { // only one node knows the progress
+        // Only one node knows the progress, and each knows only its own zone.
+        if (Plan.newestOf(nodes).filter(it -> !it.isDone()).isPresent()
+                || nodes.stream().anyMatch(it -> !it.zone().isEmpty())) {
             otherNodes(List.of(), nodes).forEach(it -> it.answer().ifPresent(nodes::add));
         }
         Optional<NodeLayout> found =

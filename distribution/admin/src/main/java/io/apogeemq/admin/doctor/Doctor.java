@@ -26,6 +26,7 @@ public final class Doctor {
                     new UnreachableServers(),
                     new DisagreeingNameServers(),
                     new WaitingNodes(),
+                    new UnsafeZones(),
                     new GoneReplicaSets(),
                     new MissingMasters(),
                     new RefusedSends(),

@@ -19,7 +19,8 @@ import java.util.Set;
  * @param sets those that are known to exist
  * @param progress empty if the plan is done, or the node whose controller leads has not told it
  */
-public record NodeLayout(Plan plan, List<ReplicaSet> sets, Optional<PlanProgress> progress) {
+public record NodeLayout(
+        Plan plan, List<ReplicaSet> sets, Optional<PlanProgress> progress, ZoneSafety zoneSafety) {
     /** Empty unless a node has answered. */
     public static Optional<NodeLayout> of(List<NodeState> nodes, List<BrokerNode> brokers) {
         if (nodes.isEmpty()) {
@@ -35,20 +36,19 @@ public record NodeLayout(Plan plan, List<ReplicaSet> sets, Optional<PlanProgress
                             nodes.stream()
                                     .flatMap(it -> it.progress().stream())
                                     .findFirst()
-                                    .filter(it -> !plan.isDone())));
+                                    .filter(it -> !plan.isDone()),
+                            ZoneSafety.of(plan, plan.now().sets(), nodes)));
         }
         // The nodes may differ in replicaSets, and those of release 0.5 don't tell it.
         var written = new ClusterPlan(nodes.get(0).nodes());
         Set<String> known = new HashSet<>();
         nodes.forEach(it -> known.addAll(it.logEnds().keySet()));
         brokers.forEach(it -> known.add(it.brokerName()));
+        Plan plan = Plan.unrecorded(written, Replacements.NONE);
+        List<ReplicaSet> sets =
+                written.sets().stream().filter(it -> known.contains(it.brokerName())).toList();
         return Optional.of(
-                new NodeLayout(
-                        Plan.unrecorded(written, Replacements.NONE),
-                        written.sets().stream()
-                                .filter(it -> known.contains(it.brokerName()))
-                                .toList(),
-                        Optional.empty()));
+                new NodeLayout(plan, sets, Optional.empty(), ZoneSafety.of(plan, sets, nodes)));
     }
 
     public ClusterPlan now() {

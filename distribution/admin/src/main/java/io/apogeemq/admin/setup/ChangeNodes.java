@@ -11,6 +11,7 @@ import io.apogeemq.admin.growth.PlanOptions;
 import io.apogeemq.admin.growth.PlanOptions.Mode;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
+import io.apogeemq.node.Zones;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -20,7 +21,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The commands addNode and removeNode. They record a plan, which the nodes carry out, and write the administrator's
+ * The commands addNode, removeNode and spreadZones. They record a plan, which the nodes carry out, and write the administrator's
  * files. A repeated command finishes those files.
  *
  * <p>Threads: confined to the main thread.
@@ -32,21 +33,17 @@ public final class ChangeNodes {
     private final Invocation call;
     private final Context context;
     private final Mode mode;
+    private final NamedNodes named;
     private final List<String> names;
     private final RunningNodes nodes;
     private final PlanEditor editor;
 
-    private ChangeNodes(Invocation call, String option) {
+    private ChangeNodes(Invocation call, NamedNodes named) {
         this.call = call;
         this.context = AdminFolder.contextOf(call);
         this.mode = PlanOptions.read(call.arguments()).mode();
-        this.names =
-                ClusterPlan.split(call.arguments().text(option).orElse("")).stream()
-                        .map(NodeName::checked)
-                        .toList();
-        if (names.isEmpty() && (mode == Mode.RUN || mode == Mode.DRY_RUN)) {
-            throw new UsageProblem("name the machines with --" + option);
-        }
+        this.named = named;
+        this.names = named.names();
         this.nodes = new RunningNodes(call.admin(), call.fanout());
         this.editor = new PlanEditor(call.admin(), call.fanout(), nodes);
     }
@@ -54,21 +51,56 @@ public final class ChangeNodes {
     public static Command add() {
         return Command.named("addNode", Subject.CLUSTER)
                 .purpose("add machines to a cluster of nodes, and write their folders")
-                .value("nodes", "host names or addresses of the new machines")
+                .value(
+                        "nodes",
+                        "host names or addresses of the new machines, as NAME@ZONE if the nodes have zones")
                 .value("dir", "where their folders go (default: beside the context's folder)")
                 .with(Authority.options())
                 .with(PlanOptions.modes(STOPPING))
-                .examples("--nodes mq4", "--nodes mq2,mq3 --dryRun", "--status")
-                .runs(call -> new ChangeNodes(call, "nodes").run(ChangeNodes::addNodes));
+                .examples(
+                        "--nodes mq4",
+                        "--nodes mq4@a,mq5@b,mq6@c",
+                        "--nodes mq2,mq3 --dryRun",
+                        "--status")
+                .runs(
+                        call ->
+                                new ChangeNodes(call, NamedNodes.parse(typed(call, "nodes")))
+                                        .run(ChangeNodes::addNodes));
     }
 
     public static Command remove() {
         return Command.named("removeNode", Subject.CLUSTER)
                 .purpose("move everything from some nodes to the others, and retire them")
                 .value("node", "names of the nodes, which may be dead")
+                .with(ZoneRules.ignoreOption())
                 .with(PlanOptions.modes(STOPPING))
                 .examples("--node mq1", "--node mq4,mq5 --dryRun", "--status")
-                .runs(call -> new ChangeNodes(call, "node").run(ChangeNodes::removeNodes));
+                .runs(
+                        call ->
+                                new ChangeNodes(call, present(typed(call, "node")))
+                                        .run(ChangeNodes::removeNodes));
+    }
+
+    public static Command spread() {
+        return Command.named("spreadZones", Subject.CLUSTER)
+                .purpose("move brokers and controllers until any one zone may fail")
+                .with(PlanOptions.modes(STOPPING))
+                .examples("--dryRun", "--status")
+                .runs(call -> new ChangeNodes(call, present(List.of())).spreadZones());
+    }
+
+    private static List<String> typed(Invocation call, String option) {
+        List<String> words = ClusterPlan.split(call.arguments().text(option).orElse(""));
+        Mode mode = PlanOptions.read(call.arguments()).mode();
+        if (words.isEmpty() && (mode == Mode.RUN || mode == Mode.DRY_RUN)) {
+            throw new UsageProblem("name the machines with --" + option);
+        }
+        return words;
+    }
+
+    /** Such nodes tell their zones themselves. */
+    private static NamedNodes present(List<String> typed) {
+        return new NamedNodes(typed.stream().map(NodeName::checked).toList(), Zones.NONE);
     }
 
     private void run(Consumer<ChangeNodes> change) {
@@ -84,7 +116,7 @@ public final class ChangeNodes {
 
     private void addNodes() {
         Plan present = editor.present();
-        Plan next = editor.adding(names);
+        Plan next = editor.adding(names, named.beside(nodes.zones()));
         if (!next.equals(present)) {
             names.forEach(this::requireFreeMachine);
         }
@@ -95,7 +127,7 @@ public final class ChangeNodes {
                 if (next.equals(present) && nodes.state(name).isPresent()) {
                     continue; // it runs, so it has its folder
                 }
-                folders.put(name, staged.stage(name, name).toString());
+                folders.put(name, staged.stage(name, name, named.zones().of(name)).toString());
             }
             finish(next, staged::reveal, folders);
         }
@@ -127,7 +159,22 @@ public final class ChangeNodes {
     }
 
     private void removeNodes() {
-        finish(editor.removing(names), () -> {}, Map.of());
+        Plan next = editor.removing(names);
+        Zones zones = StagedFolders.zonesInFolders(call, context, names).and(nodes.zones());
+        ZoneRules.requireNoNewRisk(
+                call,
+                ZoneRules.atRisk(editor.present().goal(), zones),
+                ZoneRules.atRisk(next.goal(), zones),
+                "first add a node so that three zones remain");
+        finish(next, () -> {}, Map.of());
+    }
+
+    private void spreadZones() {
+        if (mode == Mode.STOP && !editor.present().isDone() && !editor.present().isRearranging()) {
+            throw PlanEditor.refusal(
+                    "the change that is under way adds or removes nodes; stop it with the command that began it");
+        }
+        run(any -> finish(editor.spreading(), () -> {}, Map.of()));
     }
 
     private void stop() {
@@ -154,6 +201,13 @@ public final class ChangeNodes {
             revealFolders.run();
             AdminFolder.follow(call, context, next);
         }
-        new PlanText(call, context, nodes, next).printChange(mode == Mode.DRY_RUN, folders);
+        boolean changesMachines =
+                !names.isEmpty() || !editor.present().goal().nodes().equals(next.goal().nodes());
+        new PlanText(call, context, nodes, next)
+                .printChange(
+                        mode == Mode.DRY_RUN,
+                        folders,
+                        named.zones().and(nodes.zones()),
+                        changesMachines);
     }
 }

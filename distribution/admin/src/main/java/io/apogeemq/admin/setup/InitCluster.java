@@ -14,6 +14,7 @@ import io.apogeemq.node.NodeKeys;
 import io.apogeemq.node.Plan;
 import io.apogeemq.node.Planner;
 import io.apogeemq.node.Replacements;
+import io.apogeemq.node.Zones;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ public final class InitCluster {
                 .required(
                         null,
                         "nodes",
-                        "host names or addresses of the machines, as applications reach them")
+                        "host names or addresses of the machines, as applications reach them; NAME@ZONE gives each its zone or rack")
                 .with(
                         SharedNames.option(
                                 "one more name in every certificate, such as that of a load balancer"))
@@ -80,7 +81,7 @@ public final class InitCluster {
                         "where each machine keeps messages and logs (default: the node's folder)")
                 .with(Authority.options())
                 .examples(
-                        "--nodes mq1,mq2,mq3 --sharedName mq.example.com --dir cluster",
+                        "--nodes mq1@a,mq2@b,mq3@c --sharedName mq.example.com --dir cluster",
                         "--nodes 10.0.0.1,10.0.0.2,10.0.0.3 --replicaSets 1 --certificates issued",
                         "--nodes dr1,dr2,dr3 --standbyOf cluster/admin --dir standby")
                 .runsOffline(InitCluster::run);
@@ -88,7 +89,9 @@ public final class InitCluster {
 
     private static void run(Invocation call) {
         Arguments arguments = call.arguments();
-        List<String> nodes = nodes(arguments);
+        NamedNodes typed = NamedNodes.parse(ClusterPlan.split(arguments.require("nodes")));
+        List<String> nodes = checked(typed.zonesInTurn());
+        Zones zones = typed.beside(Zones.NONE);
         SharedNames shared = sharedNames(arguments);
         Path dir = Path.of(arguments.has("dir") ? arguments.require("dir") : "cluster");
         Optional<String> stateDir = arguments.text("stateDir");
@@ -100,14 +103,22 @@ public final class InitCluster {
         }
         requireRoom(dir, nodes);
         try (ClusterOrigin origin = ClusterOrigin.of(call, nodes)) {
-            Plan first = plan(nodes, origin.replicaSets());
-            filesOf(first, origin, shared, stateDir).writeInto(dir);
-            print(call, new ClientSettings(first.now(), shared), dir);
+            Plan first = plan(nodes, origin.replicaSets(), zones);
+            filesOf(first, zones, origin, shared, stateDir).writeInto(dir);
+            print(
+                    call,
+                    new ClientSettings(first.now(), shared),
+                    new ZoneText(first.now(), zones),
+                    dir);
         }
     }
 
     private static NewFiles filesOf(
-            Plan first, ClusterOrigin origin, SharedNames shared, Optional<String> stateDir) {
+            Plan first,
+            Zones zones,
+            ClusterOrigin origin,
+            SharedNames shared,
+            Optional<String> stateDir) {
         ClusterPlan plan = first.now();
         ConfigFile usual = shared.addedTo(NodeFolder.settings(plan, plan.nodes().get(0)));
         ConfigFile settings =
@@ -117,8 +128,8 @@ public final class InitCluster {
         NewFiles files = new NewFiles();
         for (String node : plan.nodes()) {
             Path folder = NodeFolder.of(node);
-            NodeFolder.addSettings(
-                    files, first, node, settings.with(NodeKeys.NODE_NAME.name(), node));
+            ConfigFile own = settings.with(NodeKeys.NODE_NAME.name(), node);
+            NodeFolder.addSettings(files, first, node, NodeFolder.inZone(own, zones.of(node)));
             origin.addSecrets(files, folder);
             NodeFolder.addCertificates(files, folder, origin.trusted(), origin.issue(node, shared));
         }
@@ -126,19 +137,22 @@ public final class InitCluster {
         return files;
     }
 
-    private static List<String> nodes(Arguments arguments) {
-        List<String> typed = ClusterPlan.split(arguments.require("nodes"));
+    private static List<String> checked(List<String> nodes) {
         try {
-            return new ClusterPlan(typed.stream().map(NodeName::checked).toList()).nodes();
+            return new ClusterPlan(nodes).nodes();
         } catch (IllegalArgumentException e) {
             throw new UsageProblem("--nodes: " + e.getMessage());
         }
     }
 
-    private static Plan plan(List<String> nodes, int sets) {
-        return sets > nodes.size()
-                ? shrunk(nodes, sets)
-                : Plan.unrecorded(new ClusterPlan(nodes, sets), Replacements.NONE);
+    private static Plan plan(List<String> nodes, int sets, Zones zones) {
+        Plan usual =
+                sets > nodes.size()
+                        ? shrunk(nodes, sets)
+                        : Plan.unrecorded(new ClusterPlan(nodes, sets), Replacements.NONE);
+        return Planner.isSpread(usual.now(), zones)
+                ? usual
+                : beginningAt(Planner.spread(usual, zones));
     }
 
     /** More sets than nodes, for the standby or the backup of a cluster that has shrunk. Only a plan can say that. */
@@ -146,10 +160,15 @@ public final class InitCluster {
         List<String> gone =
                 IntStream.range(nodes.size(), sets).mapToObj(it -> "gone_" + it).toList();
         var larger = new ClusterPlan(Stream.concat(nodes.stream(), gone.stream()).toList());
-        ClusterPlan layout =
-                Planner.remove(Plan.unrecorded(larger, Replacements.NONE), gone).goal();
-        Plan usual = Plan.unrecorded(new ClusterPlan(nodes), Replacements.NONE);
-        return new Plan(1, layout, layout, List.of(), usual.generations(), usual.nextController());
+        return beginningAt(
+                Planner.remove(Plan.unrecorded(larger, Replacements.NONE), gone, Zones.NONE));
+    }
+
+    /** The first plan of a cluster that has this goal from its start. */
+    private static Plan beginningAt(Plan change) {
+        ClusterPlan layout = change.goal();
+        Plan usual = Plan.unrecorded(new ClusterPlan(layout.nodes()), Replacements.NONE);
+        return new Plan(1, layout, layout, List.of(), usual.generations(), change.nextController());
     }
 
     /** Clients keep the active site's names after a switch, so a standby's own certificates get them too. */
@@ -178,7 +197,7 @@ public final class InitCluster {
         }
     }
 
-    private static void print(Invocation call, ClientSettings clients, Path dir) {
+    private static void print(Invocation call, ClientSettings clients, ZoneText zones, Path dir) {
         ClusterPlan plan = clients.plan();
         List<String> folders =
                 plan.nodes().stream()
@@ -192,17 +211,20 @@ public final class InitCluster {
         String console = "https://" + host + ":" + ClusterPlan.CONSOLE_PORT;
         String steps = isStandby ? NEXT_STEPS_OF_STANDBY : NEXT_STEPS;
         call.answerMembers(
-                json ->
-                        json.strings("folders", folders)
-                                .member("context", admin.toString())
-                                .member("caFile", ca.toString())
-                                .member("namesrvAddr", plan.nameServers())
-                                .member("grpcEndpoints", plan.grpcEndpoints())
-                                .member("grpcEndpoint", clients.grpcEndpoint())
-                                .strings("sharedNames", clients.shared().names())
-                                .member("console", console),
+                json -> {
+                    json.strings("folders", folders)
+                            .member("context", admin.toString())
+                            .member("caFile", ca.toString())
+                            .member("namesrvAddr", plan.nameServers())
+                            .member("grpcEndpoints", plan.grpcEndpoints())
+                            .member("grpcEndpoint", clients.grpcEndpoint())
+                            .strings("sharedNames", clients.shared().names())
+                            .member("console", console);
+                    zones.write(json);
+                },
                 out -> {
                     out.println("Wrote " + String.join(", ", folders) + " and " + admin + ".");
+                    zones.print(out);
                     steps.formatted(
                                     ShellQuoting.word(folders.get(0)),
                                     ShellQuoting.word(admin.toString()),
@@ -212,5 +234,6 @@ public final class InitCluster {
                             .lines()
                             .forEach(out::println);
                 });
+        zones.warn(call);
     }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What a new node gets in its folder. Threads: pure functions. */
 final class NodeFolder {
@@ -67,6 +68,10 @@ final class NodeFolder {
                 .with(NodeKeys.NODES.name(), String.join(",", nodes))
                 .with(NodeKeys.REPLICA_SETS.name(), Integer.toString(sets))
                 .with(NodeKeys.GENERATION.name(), Integer.toString(plan.generation(node)));
+    }
+
+    static ConfigFile inZone(ConfigFile settings, Optional<String> zone) {
+        return zone.map(it -> settings.with(NodeKeys.ZONE.name(), it)).orElse(settings);
     }
 
     static void addSettings(NewFiles files, Plan plan, String node, ConfigFile settings) {

@@ -19,6 +19,12 @@ final class NodeName {
      * @throws UsageProblem if it is neither a host name nor an address
      */
     static String checked(String typed) {
+        if (typed.contains("@")) {
+            throw new UsageProblem(
+                    "only a new machine is named with its zone, so write '"
+                            + typed
+                            + "' without it");
+        }
         String name = host(typed);
         if (NodeFolder.of(name).equals(AdminFolder.NAME)) {
             throw new UsageProblem(

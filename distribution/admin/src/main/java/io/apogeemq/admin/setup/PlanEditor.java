@@ -18,6 +18,7 @@ import io.apogeemq.node.Mover;
 import io.apogeemq.node.Plan;
 import io.apogeemq.node.PlanClient;
 import io.apogeemq.node.Planner;
+import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
@@ -82,11 +83,12 @@ public final class PlanEditor {
         return present;
     }
 
-    public Plan adding(List<String> names) {
+    /** @param zones of the new nodes */
+    public Plan adding(List<String> names, Zones zones) {
         if (!names.isEmpty() && present.joining().containsAll(names)) {
             return present;
         }
-        Plan next = checked(planned(() -> Planner.add(present, names)));
+        Plan next = checked(planned(() -> Planner.add(present, names, nodes.zones().and(zones))));
         names.forEach(it -> requireSilent(admin, it, "name a machine on which no node runs"));
         if (next.goal().replicaSets() > present.now().replicaSets()) {
             requireLikeSets();
@@ -102,7 +104,19 @@ public final class PlanEditor {
                                 it -> present.knows(it) && !present.goal().nodes().contains(it))) {
             return present;
         }
-        return checked(planned(() -> Planner.remove(present, names)));
+        return checked(planned(() -> Planner.remove(present, names, nodes.zones())));
+    }
+
+    public Plan spreading() {
+        Zones zones = nodes.zones();
+        if (present.isRearranging()
+                && !zones.isEmpty()
+                && Planner.isSpread(present.goal(), zones)) {
+            return present;
+        }
+        Plan next = checked(planned(() -> Planner.spread(present, zones)));
+        ZoneRules.requireOnAll(present.now().nodes(), zones);
+        return next;
     }
 
     public Plan stopping() {
@@ -135,7 +149,7 @@ public final class PlanEditor {
         }
     }
 
-    private static CommandFailed refusal(String reason) {
+    static CommandFailed refusal(String reason) {
         return new CommandFailed("nothing was changed: " + reason);
     }
 

@@ -4,10 +4,12 @@ import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.doctor.ChangingNodes;
 import io.apogeemq.admin.doctor.NodeLayout;
+import io.apogeemq.admin.doctor.ZoneSafety;
 import io.apogeemq.common.error.ShellQuoting;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
 import io.apogeemq.node.Plan;
+import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.inspect.PlanProgress;
 import java.io.PrintStream;
@@ -19,7 +21,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What addNode and removeNode print of a plan. Threads: confined to the main thread. */
+/** What addNode, removeNode and spreadZones print of a plan. Threads: confined to the main thread. */
 record PlanText(Invocation call, Context context, RunningNodes nodes, Plan plan) {
 
     void printStatus() {
@@ -35,18 +37,23 @@ record PlanText(Invocation call, Context context, RunningNodes nodes, Plan plan)
                 },
                 out -> {
                     printMoves(out);
-                    ChangingNodes.progressOf(new NodeLayout(plan, plan.now().sets(), progress))
+                    ChangingNodes.progressOf(
+                                    new NodeLayout(
+                                            plan, plan.now().sets(), progress, ZoneSafety.NONE))
                             .ifPresent(it -> out.println(ChangingNodes.words(it)));
                 });
     }
 
     /** @param folders by the name of their node */
-    void printChange(boolean isDryRun, Map<String, String> folders) {
+    void printChange(
+            boolean isDryRun, Map<String, String> folders, Zones zones, boolean changesMachines) {
         ClusterPlan goal = plan.goal();
+        var zoneText = new ZoneText(goal, zones);
         var clients = new ClientSettings(goal, SharedNames.read(context.folder()));
         call.answerMembers(
                 json -> {
                     write(json);
+                    zoneText.write(json);
                     json.member("dryRun", isDryRun)
                             .texts("folders", folders)
                             .member("namesrvAddr", goal.nameServers())
@@ -66,14 +73,18 @@ record PlanText(Invocation call, Context context, RunningNodes nodes, Plan plan)
                 },
                 out -> {
                     printMoves(out);
-                    if (plan.version() == 1) {
+                    zoneText.print(out);
+                    if (plan.version() == 1 && !plan.isDone()) {
                         out.println(
                                 "From this change on, the nodes can't go back to release 0.5, and they ignore nodes and replicaSets in node.conf.");
                     }
                     printPorts(out);
-                    clients.printChange(out, plan.joining(), plan.leaving());
+                    if (changesMachines) {
+                        clients.printChange(out, plan.joining(), plan.leaving());
+                    }
                     printNextSteps(out, isDryRun, folders);
                 });
+        zoneText.warn(call);
     }
 
     private void write(JsonOut json) {
@@ -109,7 +120,9 @@ record PlanText(Invocation call, Context context, RunningNodes nodes, Plan plan)
         out.println(
                 plan.isDone()
                         ? "The nodes are " + all + ", and nothing has to move."
-                        : "The nodes will be " + all + ".");
+                        : (plan.isRearranging() ? "The nodes stay " : "The nodes will be ")
+                                + all
+                                + ".");
         for (ReplicaSet set : goal.sets()) {
             String name = set.brokerName();
             List<String> before = now.set(name).map(ReplicaSet::nodes).orElse(List.of());

@@ -14,6 +14,7 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.node.Replacements;
+import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
@@ -45,6 +46,7 @@ public final class ReplaceNode {
     private final Context context;
     private final AdminClient admin;
     private final String dead;
+    private final NamedNodes named;
     private final String next;
     private final String cluster;
 
@@ -52,10 +54,13 @@ public final class ReplaceNode {
         this.call = call;
         this.context = AdminFolder.contextOf(call);
         this.dead = NodeName.checked(call.arguments().require("node"));
-        this.next =
-                call.arguments().has("with")
-                        ? NodeName.checked(call.arguments().require("with"))
-                        : dead;
+        this.named =
+                NamedNodes.parse(
+                        List.of(
+                                call.arguments().has("with")
+                                        ? call.arguments().require("with")
+                                        : dead));
+        this.next = named.names().get(0);
         this.admin = call.admin();
         this.cluster = context.clusterName().orElseThrow();
     }
@@ -64,10 +69,13 @@ public final class ReplaceNode {
         return Command.named("replaceNode", Subject.CLUSTER)
                 .purpose("give up a dead machine, and write the folder for a new one")
                 .required(null, "node", "name of the dead node")
-                .value("with", "name of the new machine (default: the same)")
+                .value(
+                        "with",
+                        "name of the new machine, as NAME@ZONE if the nodes have zones (default: the same)")
+                .with(ZoneRules.ignoreOption())
                 .value("dir", "where its folder goes (default: beside the context's folder)")
                 .with(Authority.options())
-                .examples("--node mq3", "--node mq3 --with mq4")
+                .examples("--node mq3", "--node mq3 --with mq4", "--node mq3 --with mq4@c")
                 .runs(call -> new ReplaceNode(call).run());
     }
 
@@ -90,11 +98,12 @@ public final class ReplaceNode {
         if (!plan.equals(change.before()) && !dead.equals(next)) {
             PlanEditor.requireSilent(admin, next, "name a machine on which no node runs");
         }
+        Zones zones = checkedZones(nodes.zones(), change);
         Path folder;
         try (var staged =
                 new StagedFolders(
                         call, context, change.before(), plan, new Survivors(call, sets))) {
-            folder = staged.stage(dead, next);
+            folder = staged.stage(dead, next, zones.of(next));
             change.recording().run();
             staged.reveal();
         }
@@ -108,7 +117,24 @@ public final class ReplaceNode {
         }
         AdminFolder.follow(call, context, plan);
         awaitSurvivors();
-        print(plan.goal(), folder);
+        print(plan.goal(), new ZoneText(plan.goal(), zones), folder);
+    }
+
+    /** Returns those after the change. A machine of the same name stays in its zone, unless another is named. */
+    private Zones checkedZones(Zones running, Change change) {
+        Zones ofDead =
+                running.isEmpty()
+                        ? Zones.NONE
+                        : StagedFolders.zonesInFolders(call, context, List.of(dead));
+        Zones after = new NamedNodes(named.names(), ofDead.and(named.zones())).beside(running);
+        if (!change.after().equals(change.before())) {
+            ZoneRules.requireNoNewRisk(
+                    call,
+                    ZoneRules.atRisk(change.before().goal(), running.and(ofDead)),
+                    ZoneRules.atRisk(change.after().goal(), after),
+                    "take a machine in the zone of '" + dead + "' or in a new zone");
+        }
+        return after;
     }
 
     private Change inPlan(RunningNodes nodes, List<Replica> lost) {
@@ -251,18 +277,22 @@ public final class ReplaceNode {
                         .anyMatch(it -> hostOf(it).equals(dead));
     }
 
-    private void print(ClusterPlan plan, Path folder) {
+    private void print(ClusterPlan plan, ZoneText zones, Path folder) {
         call.answerMembers(
-                json ->
-                        json.member("folder", folder.toString())
-                                .member("namesrvAddr", plan.nameServers())
-                                .member("grpcEndpoints", plan.grpcEndpoints()),
+                json -> {
+                    json.member("folder", folder.toString())
+                            .member("namesrvAddr", plan.nameServers())
+                            .member("grpcEndpoints", plan.grpcEndpoints());
+                    zones.write(json);
+                },
                 out -> {
+                    zones.print(out);
                     NodeFolder.printStart(out, Map.of(next, folder.toString()));
                     if (!dead.equals(next)) {
                         new ClientSettings(plan, SharedNames.read(context.folder()))
                                 .printChange(out, List.of(next), List.of(dead));
                     }
                 });
+        zones.warn(call);
     }
 }

@@ -8,6 +8,7 @@ import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.node.PlanClient;
+import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,6 +87,11 @@ public final class RunningNodes {
 
     List<NodeState> states() {
         return asked.values().stream().flatMap(it -> it.answer().stream()).toList();
+    }
+
+    /** Of the nodes that answer. */
+    Zones zones() {
+        return Zones.toldBy(states());
     }
 
     Optional<NodeState> state(String node) {

@@ -11,11 +11,13 @@ import io.apogeemq.node.NodeFiles;
 import io.apogeemq.node.NodeKeys;
 import io.apogeemq.node.NodeSettings;
 import io.apogeemq.node.Plan;
+import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.tls.CertifiedKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,21 +47,49 @@ final class StagedFolders implements AutoCloseable {
         this.before = before;
         this.plan = plan;
         this.survivors = survivors;
-        this.dir =
-                call.arguments().has("dir")
-                        ? Path.of(call.arguments().require("dir"))
-                        : context.folder().getParent();
+        this.dir = dirOf(call, context);
+    }
+
+    private static Path dirOf(Invocation call, Context context) {
+        return call.arguments().has("dir")
+                ? Path.of(call.arguments().require("dir"))
+                : context.folder().getParent();
+    }
+
+    /** A dead node can't tell its zone, but the administrator's copy of its folder may. */
+    static Zones zonesInFolders(Invocation call, Context context, List<String> nodes) {
+        Map<String, String> zones = new HashMap<>();
+        for (String node : nodes) {
+            zoneIn(dirOf(call, context).resolve(NodeFolder.of(node)))
+                    .or(() -> zoneIn(context.folder().resolveSibling(NodeFolder.of(node))))
+                    .ifPresent(it -> zones.put(node, it));
+        }
+        return new Zones(zones);
+    }
+
+    private static Optional<String> zoneIn(Path folder) {
+        return settingsIn(folder).stream()
+                .flatMap(it -> it.typedEntries().stream())
+                .filter(it -> it.key().equals(NodeKeys.ZONE.name()))
+                .map(it -> it.value().strip())
+                .reduce((earlier, later) -> later)
+                .filter(it -> Zones.expectedOf(it).isEmpty());
     }
 
     /**
      * Returns where the node's folder will be. It has the settings of the former machine, if that folder is here, and over
      * them those that all others share.
      */
-    Path stage(String former, String node) {
+    Path stage(String former, String node, Optional<String> zone) {
         int generation = plan.generation(node);
         Path folder = dir.resolve(NodeFolder.of(node));
         Optional<Integer> found = settingsIn(folder).map(StagedFolders::generationOf);
         if (found.equals(Optional.of(generation)) && (plan.equals(before) || !plan.isRecorded())) {
+            if (zone.isPresent() && !zone.equals(zoneIn(folder))) {
+                throw PlanEditor.refusal(
+                        "'%s' was written for another zone; set nodeZone=%s in its node.conf, start it, and then run spreadZones"
+                                .formatted(folder, zone.get()));
+            }
             survivors.requireSecretsOf(
                     folder, NodeSettings.read(folder, Map.of(), List.of()).shared());
             return folder;
@@ -88,7 +118,8 @@ final class StagedFolders implements AutoCloseable {
             if (scratch == null) {
                 scratch = Scratch.in(Files.createDirectories(dir));
             }
-            filesOf(node, NodeFolder.placed(settings, plan, node)).writeInto(scratch.path());
+            filesOf(node, NodeFolder.placed(NodeFolder.inZone(settings, zone), plan, node))
+                    .writeInto(scratch.path());
         } catch (IOException e) {
             throw new CommandFailed(
                     "'" + folder + "' can't be written, so the cluster was not changed: " + e);

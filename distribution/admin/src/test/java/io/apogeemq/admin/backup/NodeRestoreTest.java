@@ -21,6 +21,7 @@ import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.NodeSettings;
 import io.apogeemq.node.Plan;
 import io.apogeemq.node.Planner;
+import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.server.StandaloneServer;
 import io.apogeemq.store.StoreException;
@@ -260,7 +261,8 @@ class NodeRestoreTest {
         Plan shrinking =
                 Planner.remove(
                         NodeSettings.read(node, Map.of(), List.of()).recorded(),
-                        List.of("127.0.9.4"));
+                        List.of("127.0.9.4"),
+                        Zones.NONE);
         Files.writeString(backups.resolve("plan"), done(shrinking).text());
 
         assertHas(restore(0), "copy '" + backups.resolve("plan") + "' into it");
@@ -277,7 +279,8 @@ class NodeRestoreTest {
                 done(
                         Planner.add(
                                 NodeSettings.read(node, Map.of(), List.of()).recorded(),
-                                List.of("127.0.9.5")));
+                                List.of("127.0.9.5"),
+                                Zones.NONE));
         assertTrue(grown.now().set("broker-e").orElseThrow().nodes().contains("127.0.9.1"));
         Files.writeString(node.resolve("plan"), grown.text());
 

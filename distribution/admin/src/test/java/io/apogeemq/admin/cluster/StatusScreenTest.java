@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.doctor.ClusterHealth;
 import io.apogeemq.admin.doctor.ClusterHealth.Attendance;
 import io.apogeemq.admin.doctor.ServerHealth;
+import io.apogeemq.admin.doctor.ZoneSafety;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.group.GroupTable;
+import io.apogeemq.node.Zones;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -63,6 +65,12 @@ class StatusScreenTest {
                         List.of(),
                         sets,
                         Map.of(),
+                        new ZoneSafety(
+                                ZoneSafety.Verdict.UNSAFE,
+                                new Zones(Map.of(nodes[0], "z".repeat(63))),
+                                sets,
+                                List.of(),
+                                List.of()),
                         new Diagnosis(List.of(), 0, List.of(), List.of()));
         var text = new ByteArrayOutputStream();
         new StatusScreen(health, new GroupTable(List.of(), List.of()))

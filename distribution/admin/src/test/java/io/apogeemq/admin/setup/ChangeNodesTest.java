@@ -16,6 +16,7 @@ import io.apogeemq.node.NodeSettings;
 import io.apogeemq.node.Plan;
 import io.apogeemq.node.Planner;
 import io.apogeemq.node.Replacements;
+import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.protocol.inspect.PlanProgress;
 import io.apogeemq.remoting.server.TestPorts;
@@ -137,7 +138,7 @@ class ChangeNodesTest {
 
     @Test
     void aRepeatedCommandFinishesTheFilesAndRecordsNothing() throws IOException {
-        nodes.plan = Planner.add(nodes.plan, List.of(NEW));
+        nodes.plan = Planner.add(nodes.plan, List.of(NEW), Zones.NONE);
 
         succeed(ADD);
         String key = read(NEW + "/tls/node.key");
@@ -195,7 +196,7 @@ class ChangeNodesTest {
 
     @Test
     void theSlowerOfTwoOperatorsGetsNoFolder() throws IOException {
-        Plan rival = Planner.add(nodes.plan, List.of(OTHER));
+        Plan rival = Planner.add(nodes.plan, List.of(OTHER), Zones.NONE);
         nodes.beforeRecord = () -> nodes.plan = rival;
         List<String> before = files();
 
@@ -358,6 +359,97 @@ class ChangeNodesTest {
         succeed("backup -b " + MASTERS.get(0) + " -d " + cluster.resolve("backups"));
 
         assertEquals(nodes.plan.text(), read("backups/plan"));
+    }
+
+    @Test
+    void aNewNodeNeedsAProperZoneOnceTheOthersHaveOne() throws IOException {
+        placeIn("a", "a", "b", "b");
+        assertRefused(ADD, NEW + "@ZONE");
+        assertRefused(ADD + "@", "must have 1 to 63");
+        assertRefused(ADD + "@eu/1", "must have 1 to 63");
+        assertRefused(ADD + "@B", "differ only in case");
+        assertRefused(REMOVE + "@a", "without it");
+        assertHas(run(ADD + "@b --dryRun").err(), "third zone");
+
+        assertHas(succeed(ADD + "@c"), "any one zone may fail", NEW + " runs 5 brokers");
+
+        assertEquals("c", NodeSettings.read(cluster.resolve(NEW), Map.of(), List.of()).zone());
+        succeed(ADD + "@c");
+        assertRefused(ADD + "@d", "written for another zone");
+        assertRefused("spreadZones", "under way");
+        assertRefused("spreadZones --stop", "adds or removes nodes");
+    }
+
+    @Test
+    void spreadZonesMendsWhatStatusAndDoctorReport() throws IOException {
+        nodes.tellsGone = true;
+        assertRefused("spreadZones", "set nodeZone");
+        assertFalse(succeed("status").contains("Zone"));
+        placeIn("a", "a", "a", "a");
+        assertFalse(run("doctor").out().contains("zones-unsafe"));
+        placeIn("a", "a", "b", "b");
+        assertHas(run("doctor").out(), "[zones-unsafe]", "third zone");
+        placeIn("a", "a", "b", "");
+        assertRefused("spreadZones", "no zone is known of " + FOUR);
+        assertRefused("checkNodes --stopZone a", "no zone is known of " + FOUR);
+        assertHas(run("doctor").out(), "none is known of " + FOUR);
+        placeIn("a", "a", "b", "c");
+        assertHas(
+                run("doctor").out(),
+                "in one zone: broker-a",
+                "Most of the controllers",
+                "spreadZones");
+        assertHas(succeed("status"), "#Zone", "NOT safe");
+        assertHas(
+                run("checkNodes --stopZone a").out(),
+                "(" + ONE + ", " + TWO + ") must not stop",
+                "no majority");
+        assertRefused("checkNodes --stopZone d", "the zones are a, b, c");
+        succeed("spreadZones --dryRun");
+        assertFalse(nodes.plan.isRecorded());
+        String formerContext = read("admin/context.conf");
+
+        succeed("spreadZones");
+        succeed("spreadZones");
+        nodes.finish();
+
+        assertHas(succeed("spreadZones"), "nothing has to move");
+        assertEquals(2, nodes.plan.version());
+        assertEquals(List.of(ONE, THREE, FOUR), nodes.plan.now().controllerNodes());
+        assertFalse(run("doctor").out().contains("zones-unsafe"));
+        assertHas(succeed("status --output json"), "\"anyZoneMayFail\":true");
+        nodes.stop(TWO);
+        assertHas(succeed("status"), "some nodes don't answer");
+        Files.writeString(
+                cluster.resolve("admin/context.conf"),
+                formerContext.replace(ONE + ":9878", TWO + ":9878"));
+        succeed("getControllerMetaData");
+    }
+
+    @Test
+    void onlyIgnoreZonesMakesASafeClusterUnsafe() throws IOException {
+        placeIn("a", "a", "b", "c");
+        succeed("spreadZones");
+        nodes.finish();
+        String replace = "replaceNode --node " + FOUR;
+
+        succeed(REMOVE + " --dryRun");
+        assertRefused("removeNode --node " + FOUR, "--ignoreZones");
+        nodes.stop(FOUR);
+        assertRefused("removeNode --node " + FOUR, "--ignoreZones");
+        succeed("removeNode --dryRun --ignoreZones --node " + FOUR);
+        assertRefused(replace, FOUR + "@ZONE");
+        assertRefused(replace + " --with " + NEW + "@b", "--ignoreZones");
+        succeed(replace + " --with " + NEW + "@c");
+        assertHas(succeed("replaceNode --node " + NEW), "Zone c has " + NEW);
+        assertRefused("replaceNode --node " + NEW + " --with " + OTHER, OTHER + "@ZONE");
+        succeed("replaceNode --ignoreZones --node " + NEW + " --with " + OTHER + "@b");
+
+        assertHas(read(OTHER + "/node.conf"), "nodeZone=b");
+    }
+
+    private void placeIn(String... zones) {
+        FIRST.forEach(it -> nodes.zones.put(it, zones[FIRST.indexOf(it)]));
     }
 
     private void assertRefused(String line, String reason) throws IOException {

@@ -13,6 +13,7 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.node.NodeSettings;
 import io.apogeemq.node.Planner;
+import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.tls.CertifiedKey;
 import io.apogeemq.remoting.tls.KeyFiles;
@@ -96,7 +97,7 @@ class FollowedSiteTest {
 
     @Test
     void theStandbyMatchesASiteThatHasGrownAndShrunkAndLacksANode() throws IOException {
-        nodes.plan = Planner.remove(nodes.plan, List.of(ACTIVE.get(3)));
+        nodes.plan = Planner.remove(nodes.plan, List.of(ACTIVE.get(3)), Zones.NONE);
         nodes.finish();
         nodes.stop(ACTIVE.get(2));
         write("admin/certificates.conf", "sharedNames=mq.example.com");

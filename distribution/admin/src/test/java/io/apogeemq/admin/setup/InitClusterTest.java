@@ -14,8 +14,10 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.NodeFiles;
+import io.apogeemq.node.NodeSettings;
 import io.apogeemq.node.Plan;
 import io.apogeemq.node.Replacements;
+import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.tls.CertifiedKey;
 import io.apogeemq.remoting.tls.KeyFiles;
 import io.apogeemq.remoting.tls.Pem;
@@ -334,6 +336,43 @@ class InitClusterTest {
         assertTrue(
                 unit.containsAll(List.of("ReadWritePaths=/mnt/mq", "ReadWritePaths=-/mnt/archive")),
                 unit::toString);
+    }
+
+    @Test
+    void nodesThatAreListedZoneByZoneBeginSafe() {
+        CommandLineRun run = init(folder, "--nodes", "mq1@a,mq2@a,mq3@b,mq4@c");
+
+        assertDone(run);
+        NodeSettings node = NodeSettings.read(folder.resolve("mq3"), Map.of(), List.of());
+        var zones = new Zones(Map.of("mq1", "a", "mq2", "a", "mq3", "b", "mq4", "c"));
+        assertEquals("b", node.zone());
+        assertTrue(node.recorded().isDone() && zones.isSafe(node.plan()), node.recorded()::text);
+        assertTrue(run.out().contains("mq3 runs 4 brokers"), run.out());
+    }
+
+    @Test
+    void aWrongOrMissingZoneWritesNothing() throws IOException {
+        Map.of(
+                        "mq3",
+                        "mq3@ZONE",
+                        "mq3@",
+                        "must have",
+                        "mq3@c@d",
+                        "must have",
+                        "@c",
+                        "names no machine",
+                        "mq3@A",
+                        "only in case",
+                        "mq1@c",
+                        "is repeated")
+                .forEach(
+                        (third, reason) -> {
+                            CommandLineRun run = init(folder, "--nodes", "mq1@a,mq2@b," + third);
+                            assertTrue(
+                                    run.exitCode() != 0 && run.err().contains(reason), run.err());
+                        });
+
+        assertEquals(Map.of(), contents(folder));
     }
 
     private static CommandLineRun init(Path dir, String... options) {

@@ -55,6 +55,7 @@ final class ScriptedNodes implements AutoCloseable {
     /** The text of a node's own plan, where it is not the cluster's. */
     final Map<String, String> ownPlans = new ConcurrentHashMap<>();
 
+    final Map<String, String> zones = new ConcurrentHashMap<>();
     final Set<String> hangUpOnce = ConcurrentHashMap.newKeySet();
     final Set<String> withoutMaster = ConcurrentHashMap.newKeySet();
 
@@ -66,6 +67,9 @@ final class ScriptedNodes implements AutoCloseable {
 
     /** Whether the leading controller steps down when it has told the replica sets. */
     volatile boolean stepsDown;
+
+    /** Only then do status and doctor ask for the nodes. */
+    volatile boolean tellsGone;
 
     volatile long roomBytes = Long.MAX_VALUE;
     volatile Optional<PlanProgress> progress = Optional.empty();
@@ -145,7 +149,7 @@ final class ScriptedNodes implements AutoCloseable {
 
     /** With an answer, tools look for all sets of the plan, of which only two have a broker. */
     private void tellGone(RemotingCommand request, Reply reply) {
-        if (failingCode == 0) {
+        if (failingCode == 0 && !tellsGone) {
             reply.fail(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "not scripted");
         } else {
             reply.succeedWith(new GoneBrokers(List.of(), List.of(), List.of(), true));
@@ -214,6 +218,7 @@ final class ScriptedNodes implements AutoCloseable {
                         Map.of(),
                         false,
                         List.of())
+                .inZone(zones.getOrDefault(node, ""))
                 .withPlan(
                         ownPlans.getOrDefault(node, plan.text()),
                         roomBytes,

@@ -4,6 +4,7 @@ import io.apogeemq.admin.doctor.BrokerState;
 import io.apogeemq.admin.doctor.ClusterSurvey;
 import io.apogeemq.admin.doctor.Membership;
 import io.apogeemq.admin.doctor.NodeLayout;
+import io.apogeemq.admin.doctor.ZoneSafety;
 import io.apogeemq.node.ClusterPlan;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +19,11 @@ import java.util.OptionalDouble;
  *
  * @param nodes empty unless the brokers run on nodes
  */
-public record BrokerDirectory(List<Broker> brokers, List<Node> nodes, Optional<NodeChange> change) {
+public record BrokerDirectory(
+        List<Broker> brokers,
+        List<Node> nodes,
+        Optional<NodeChange> change,
+        Optional<ZoneSafety.Verdict> zones) {
     private static final Comparator<Broker> ORDER =
             Comparator.comparing(Broker::cluster)
                     .thenComparing(Broker::brokerName)
@@ -61,7 +66,19 @@ public record BrokerDirectory(List<Broker> brokers, List<Node> nodes, Optional<N
                         .flatMap(
                                 it -> it.now().nodes().stream().map(name -> Node.of(name, it, all)))
                         .toList(),
-                layout.flatMap(NodeChange::of));
+                layout.flatMap(NodeChange::of),
+                layout.flatMap(it -> verdictOn(it.zoneSafety(), all)));
+    }
+
+    /** The layout is asked less often than the brokers, so it may not know yet that a node is down. */
+    private static Optional<ZoneSafety.Verdict> verdictOn(ZoneSafety safety, List<Broker> all) {
+        boolean allAnswer = all.stream().allMatch(it -> it.state() == Broker.State.UP);
+        return switch (safety.verdict()) {
+            case NO_ZONES -> Optional.empty();
+            case SAFE ->
+                    Optional.of(allAnswer ? ZoneSafety.Verdict.SAFE : ZoneSafety.Verdict.UNKNOWN);
+            default -> Optional.of(safety.verdict());
+        };
     }
 
     /** The brokers that the nodes should run, and that had left before this console looked. */

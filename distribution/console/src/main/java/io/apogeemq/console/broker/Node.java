@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 /** One machine of a cluster of nodes, with the names of the replica sets in which it has a broker. */
 public record Node(
         String name,
+        @Doc("Absent if it has none, or does not answer") Optional<String> zone,
         @Doc("Absent while none of its brokers tells its status") Optional<String> release,
         @Doc("Whether any of its brokers is registered and answers") boolean up,
         @Doc("Whether it is one of the nodes with a controller") boolean controller,
@@ -23,6 +24,7 @@ public record Node(
         Predicate<Broker> isCopy = isUp.and(it -> !it.isMaster());
         return new Node(
                 name,
+                layout.zoneSafety().zones().of(name),
                 own.stream()
                         .flatMap(it -> it.load().stream())
                         .map(Broker.Load::release)

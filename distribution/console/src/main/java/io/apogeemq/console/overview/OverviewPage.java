@@ -2,6 +2,7 @@ package io.apogeemq.console.overview;
 
 import io.apogeemq.admin.census.GroupSummaries;
 import io.apogeemq.admin.doctor.Doctor;
+import io.apogeemq.admin.doctor.ZoneSafety;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.console.api.Default;
 import io.apogeemq.console.api.Doc;
@@ -53,6 +54,8 @@ public final class OverviewPage {
             List<Broker> brokersDown,
             @Doc("Empty unless the servers are those of mqnode") List<Node> nodes,
             @Doc("Present while nodes are being added or removed") Optional<NodeChange> nodeChange,
+            @Doc("Whether any one zone may fail; absent if the nodes have no zones")
+                    Optional<ZoneSafety.Verdict> zones,
             @Doc("Messages stored a second, over the last minute") double inTps,
             @Doc("Messages delivered a second, over the last minute") double outTps,
             @Doc("Messages consumed a second, over the last minute") OptionalDouble consumedTps,
@@ -125,6 +128,7 @@ public final class OverviewPage {
                 allBrokers.down(),
                 allBrokers.nodes(),
                 allBrokers.change(),
+                allBrokers.zones(),
                 Sampler.inTps(allBrokers, allTopics.topics()),
                 allBrokers.outTps(),
                 allGroups.consumedTps(),

@@ -14,6 +14,7 @@ import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.node.Planner;
 import io.apogeemq.node.Replacements;
+import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.protocol.inspect.PlanProgress;
 import io.apogeemq.remoting.server.TestPorts;
@@ -40,16 +41,20 @@ class NodeRowsTest {
                         Map.of("broker-a", 0L),
                         false,
                         List.of());
-        try (var cluster = ConsoleCluster.ofNode(home, node)) {
+        try (var cluster = ConsoleCluster.ofNode(home, node.inZone("rack-7"))) {
             assertHas(
                     cluster.http().text("/"),
                     "data-node=\"127.0.0.1\"",
                     "Leads",
+                    "<td>rack-7</td>",
+                    "All nodes are in one zone",
                     "<td>" + ProductRelease.NAME + "</td>");
             assertHas(cluster.http().text("/brokers"), "ApogeeMQ " + ProductRelease.NAME);
-            assertHas(cluster.http().with("Accept-Language", "zh-CN").text("/"), "作为主节点");
+            assertHas(cluster.http().with("Accept-Language", "zh-CN").text("/"), "作为主节点", "同一个可用区");
             assertHas(
                     cluster.http().text("/api/v1/overview").replaceAll("\\s", ""),
+                    "\"zone\":\"rack-7\"",
+                    "\"zones\":\"one-zone\"",
                     "\"leads\":[\"broker-a\"]");
 
             cluster.stopBroker("broker-a");
@@ -73,7 +78,8 @@ class NodeRowsTest {
         Plan plan =
                 Planner.add(
                         Plan.unrecorded(new ClusterPlan(List.of("127.0.0.1")), Replacements.NONE),
-                        List.of("127.0.0.2", "127.0.0.3"));
+                        List.of("127.0.0.2", "127.0.0.3"),
+                        Zones.NONE);
         var progress =
                 new PlanProgress(
                         PlanProgress.Stage.COPYING, "broker-a", "127.0.0.2", 3L << 30, 600);

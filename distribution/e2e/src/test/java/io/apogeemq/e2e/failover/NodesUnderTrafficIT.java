@@ -265,7 +265,7 @@ class NodesUnderTrafficIT {
     }
 
     /** A timeout explains a failed send or a repeat. A loss or a wrong order fails on any machine. */
-    private static void assertUnnoticed(List<Traffic.Row> rows) {
+    static void assertUnnoticed(List<Traffic.Row> rows) {
         Traffic.assertNone(
                 "lost or out of order", rows, row -> true, it -> it.lost + it.disorder > 0);
         if (Boolean.getBoolean("nodes.benchmark")) {

@@ -145,7 +145,7 @@ class ProceduresIT {
         machines.close();
         machines = new Machines(earlier, desk, old);
         boolean lacksSharedNames = old.home().endsWith("apogeemq-0.5.0");
-        String setUp = block("set-up");
+        String setUp = block("set-up").replaceAll("@[abc]", ""); // up to 0.7 there are no zones
         machines.run(
                 "set-up", lacksSharedNames ? setUp.replaceFirst(" --sharedName \\S+", "") : setUp);
         openShop(earlier);

@@ -216,6 +216,9 @@ class StandbyNodesIT {
         // Nodes that share a busy machine start slowly.
         String block =
                 Procedures.byName().get(procedure).get(0).replace("--wait 120", "--wait 600");
+        block =
+                block.replaceAll(
+                        "@[abc]\\b", ""); // the first site may have a release without zones
         run(procedure, 0, NODES > 1 ? block : block.replaceAll("[, ](mq|dr)[23]", ""));
     }
 

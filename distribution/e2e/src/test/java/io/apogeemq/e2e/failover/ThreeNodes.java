@@ -63,7 +63,10 @@ public final class ThreeNodes implements AutoCloseable {
         this(folder, desk, hosts, hosts.size(), tools, options);
     }
 
-    /** @param founders how many of the hosts begin the cluster; the others wait for {@code addNode} */
+    /**
+     * @param hosts by {@code NAME} or {@code NAME@ZONE}
+     * @param founders how many of the hosts begin the cluster; the others wait for {@code addNode}
+     */
     ThreeNodes(
             Path folder,
             Host desk,
@@ -75,10 +78,12 @@ public final class ThreeNodes implements AutoCloseable {
         this.tools = tools;
         this.folder = folder;
         this.desk = desk;
-        this.hosts = new TreeMap<>(hosts);
+        this.hosts = new TreeMap<>();
+        hosts.forEach((typed, host) -> this.hosts.put(typed.replaceFirst("@.*", ""), host));
         this.founders = names().subList(0, founders);
-        writeHosts(folder, hosts);
-        String command = "initCluster --nodes " + String.join(",", this.founders);
+        writeHosts(folder, this.hosts);
+        List<String> typed = hosts.keySet().stream().sorted().limit(founders).toList();
+        String command = "initCluster --nodes " + String.join(",", typed);
         expectSuccess(run(desk, tools, "mqadmin", command + " " + String.join(" ", options)));
     }
 

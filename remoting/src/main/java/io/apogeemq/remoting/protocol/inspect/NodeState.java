@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param roomBytes what its disk can take before the stores delete or refuse messages
  * @param logBytes by replica set: what a copy of its log takes
  * @param progress only from the node whose controller leads, while the plan is not done
+ * @param zone its {@code nodeZone}; empty if it has none, and up to release 0.7
  */
 public record NodeState(
         String name,
@@ -33,11 +34,44 @@ public record NodeState(
         @Wire.Sparse String plan,
         @Wire.Default long roomBytes,
         @Wire.Sparse Map<String, Long> logBytes,
-        Optional<PlanProgress> progress)
+        Optional<PlanProgress> progress,
+        @Wire.Sparse String zone)
         implements BoundBody {
 
     /** In place of the end of a log. */
     public static final long OPENING = -1;
+
+    /** Without a zone. */
+    public NodeState(
+            String name,
+            List<String> nodes,
+            String controllers,
+            boolean hasControllerData,
+            boolean hasJoined,
+            String markerProblem,
+            Map<String, Long> logEnds,
+            boolean isWaiting,
+            List<String> absent,
+            String plan,
+            long roomBytes,
+            Map<String, Long> logBytes,
+            Optional<PlanProgress> progress) {
+        this(
+                name,
+                nodes,
+                controllers,
+                hasControllerData,
+                hasJoined,
+                markerProblem,
+                logEnds,
+                isWaiting,
+                absent,
+                plan,
+                roomBytes,
+                logBytes,
+                progress,
+                "");
+    }
 
     /** Without a word of the plan. */
     public NodeState(
@@ -81,7 +115,26 @@ public record NodeState(
                 text,
                 room,
                 logs,
-                moves);
+                moves,
+                zone);
+    }
+
+    public NodeState inZone(String own) {
+        return new NodeState(
+                name,
+                nodes,
+                controllers,
+                hasControllerData,
+                hasJoined,
+                markerProblem,
+                logEnds,
+                isWaiting,
+                absent,
+                plan,
+                roomBytes,
+                logBytes,
+                progress,
+                own);
     }
 
     public boolean hasLog() {
