@@ -339,7 +339,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                                             ? config.registration()
                                             : config.registration().withoutNameServers(),
                             leadership,
-                            topics.configs());
+                            topics.configs(),
+                            () -> relaying.filter(RelayFeature::canStandIn).isPresent());
             host.onStop("waiting pulls", () -> pulls.stop(keepsConsumers));
             var times =
                     new ClientTimes(live.values().duration(ReplicationKeys.CLIENT_ROUTE_INTERVAL));

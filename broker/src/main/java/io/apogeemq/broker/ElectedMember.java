@@ -164,6 +164,11 @@ final class ElectedMember implements RoleKeeper.Broker {
     }
 
     @Override
+    public void onRelayingChanged() {
+        broker.term().ifPresent(it -> it.registration().onRelayingChanged());
+    }
+
+    @Override
     public boolean isBuildingTimerWheel() {
         return broker.term().filter(BrokerTerm::isBuildingTimerWheel).isPresent();
     }

@@ -15,6 +15,7 @@ import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.namesrv.GetTopicsByClusterRequestHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
 import io.apogeemq.remoting.protocol.route.ExternalLookup;
+import io.apogeemq.remoting.protocol.route.GetRouteInfoRequestHeader;
 import io.apogeemq.remoting.protocol.route.NodeLookup;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
@@ -22,6 +23,7 @@ import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
+import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
@@ -127,6 +129,40 @@ class NodeRoutesTest {
 
             soonHas("far:2", RequestCode.GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY);
             assertEquals(List.of("self:1"), masters(own.requireRoute("Both")), "it refuses routes");
+        }
+    }
+
+    @Test
+    void aLenderLearnsWhetherTheAskerWantsRealMasters() {
+        byte[] info = peer.call(RequestCode.GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY).body();
+        RequestProcessor echo =
+                (request, reply) -> {
+                    String wish =
+                            "real="
+                                    + GetRouteInfoRequestHeader.read(request.fields())
+                                            .realMasters();
+                    reply.succeed(
+                            null,
+                            new TopicRouteData(wish, List.of(), List.of(), Map.of(), Map.of())
+                                    .toJson());
+                };
+        var table =
+                ProcessorTable.builder()
+                        .on(
+                                RequestCode.GET_BROKER_CLUSTER_INFO,
+                                (any, reply) -> reply.succeed(null, info))
+                        .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, echo)
+                        .build();
+        try (var loops = new EventLoops("lender-io", 1, EventLoops.Transport.AUTO);
+                var lender =
+                        new RemotingServer(
+                                ServerConfig.onPort(0), loops, table, ConnectionListener.NONE)) {
+            lender.start();
+            own.watch("127.0.0.1:" + lender.port(), "b");
+
+            int code = RequestCode.GET_ROUTEINFO_BY_TOPIC;
+            soonHas("real=false", code, out -> out.put("topic", "Both"));
+            soonHas("real=true", code, new GetRouteInfoRequestHeader("Both", true, "", false));
         }
     }
 

@@ -9,11 +9,14 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
+import io.apogeemq.remoting.transport.RemotingException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Sends requests to the controller that leads. Any of them tells which one that is.
@@ -37,6 +40,7 @@ final class ControllerClient {
 
     private final Caller client;
     private final Clock clock;
+    private final Set<String> unreachable = ConcurrentHashMap.newKeySet(); // io threads write too
     private volatile List<String> controllers;
     private Leader leader = Leader.UNKNOWN;
     private volatile Search search =
@@ -101,6 +105,11 @@ final class ControllerClient {
     /** Any thread. */
     void use(List<String> moved) {
         controllers = moved;
+    }
+
+    /** Whether most controllers have taken no connection since a leader last answered. A slow one is not down. */
+    boolean areMostDown() {
+        return 2 * unreachable.size() > controllers.size();
     }
 
     /**
@@ -214,8 +223,17 @@ final class ControllerClient {
                 RemotingCommand.request(
                         RequestCode.CONTROLLER_GET_METADATA_INFO, CommandHeader.EMPTY);
         return client.call(controller, request, timeout())
+                .whenComplete((any, failure) -> noteReach(controller, failure))
                 .thenApply(Response::take)
                 .thenAccept(response -> hear(controller, response));
+    }
+
+    private void noteReach(String controller, Throwable failureOrNull) {
+        if (failureOrNull == null) {
+            unreachable.remove(controller);
+        } else if (RemotingException.isUnsent(failureOrNull)) {
+            unreachable.add(controller);
+        }
     }
 
     /** On an io thread. An answer that is too late for its own search counts for the present one. */
@@ -259,6 +277,7 @@ final class ControllerClient {
         if (!isAnswer) {
             throw new Refused(response.code(), response.remark());
         }
+        unreachable.clear();
         return response;
     }
 }

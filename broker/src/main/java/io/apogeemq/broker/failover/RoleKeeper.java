@@ -97,6 +97,9 @@ public final class RoleKeeper implements AutoCloseable {
         /** Whether it serves without a connection to a master, or serves nothing. */
         boolean lacksMaster();
 
+        /** {@link RoleKeeper#canStandIn} has changed. */
+        void onRelayingChanged();
+
         /** Whether timers would be late if it led now. The lead does not return to it meanwhile. */
         boolean isBuildingTimerWheel();
 
@@ -151,6 +154,8 @@ public final class RoleKeeper implements AutoCloseable {
     private volatile String lastProblem = "";
     private volatile long inSyncNanos; // when the controller last had this broker in sync
     private volatile boolean isOutOfSync;
+    private volatile boolean canStandIn;
+    private volatile long masterSeenNanos;
 
     // confined to heartbeat
     private long id = NOT_REGISTERED;
@@ -172,6 +177,7 @@ public final class RoleKeeper implements AutoCloseable {
         this.clock = machine.clock();
         this.processStartNanos = machine.watch().startNanos();
         this.reportDueNanos = clock.nanoTime() + FIRST_REPORT.toNanos();
+        this.masterSeenNanos = clock.nanoTime();
         this.stop = new PlannedStop(identity.brokerName(), broker, clock);
         this.handOver = new HandOver(clock);
         this.leadReturn = new LeadReturn(clock, config.clients());
@@ -242,6 +248,20 @@ public final class RoleKeeper implements AutoCloseable {
         return movesAsPlanned || stop.hasBegun();
     }
 
+    /** Whether this member relays, is in sync, stays, and can expect an election. Its master's death does not change that. */
+    public boolean canStandIn() {
+        return canStandIn;
+    }
+
+    /** Whether neither a connection nor the controller has shown this slave a living master for so long. */
+    public boolean lacksMasterFor(Duration time) {
+        return clock.nanoTime() - masterSeenNanos > time.toNanos() && lacksMaster();
+    }
+
+    private boolean lacksMaster() {
+        return leadingEpoch() == 0 && broker.lacksMaster();
+    }
+
     /** Whether this broker is the master of that epoch, and has not resigned. Hot. */
     public boolean takesMessagesIn(int epoch) {
         return leadingEpoch() == epoch && !hasResignedFrom(epoch);
@@ -302,7 +322,20 @@ public final class RoleKeeper implements AutoCloseable {
         } catch (IOException | RuntimeException e) { // another process may answer anything
             problem(e);
         }
+        reviewRelaying();
         return 0;
+    }
+
+    private void reviewRelaying() {
+        if (!lacksMaster()) {
+            masterSeenNanos = clock.nanoTime();
+        }
+        boolean can =
+                movesAsPlanned && !isOutOfSync && !stop.hasBegun() && !controller.areMostDown();
+        if (can != canStandIn) {
+            canStandIn = can;
+            broker.onRelayingChanged();
+        }
     }
 
     private void giveUpRole() {
@@ -386,6 +419,7 @@ public final class RoleKeeper implements AutoCloseable {
             if (answered.isPresent()
                     && !now.header().absent().contains(now.master().masterBrokerId())) {
                 stop.noteMaster();
+                masterSeenNanos = clock.nanoTime();
             }
             follow(now.master(), isLeaving);
         } else if (answered.isPresent()) {

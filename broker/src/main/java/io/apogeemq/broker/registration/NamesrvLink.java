@@ -28,6 +28,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,7 +115,8 @@ final class NamesrvLink {
             RegistrationBody body,
             Caller client,
             ScheduledExecutorService scheduler,
-            boolean wasMaster) {
+            boolean wasMaster,
+            BooleanSupplier relays) {
         this.looksForSuccessor = wasMaster ? SUCCESSOR_LOOKS : 0;
         this.address = address;
         this.identity = identity;
@@ -122,7 +124,8 @@ final class NamesrvLink {
         this.nextRetry = config.firstRetry();
         this.body = body;
         this.requests =
-                new RegistrationRequests(identity, body.startMillis(), config.externalAddress());
+                new RegistrationRequests(
+                        identity, body.startMillis(), config.externalAddress(), relays);
         this.client = client;
         this.scheduler = scheduler;
     }
@@ -162,6 +165,13 @@ final class NamesrvLink {
         }
         hasBeaten = true;
         client.oneway(address, requests.heartbeat());
+    }
+
+    /** A heartbeat tells whether this slave relays, so a change need not wait for a registration. */
+    void beatNow() {
+        if (heartbeats != null) {
+            heartbeat();
+        }
     }
 
     /** Stops sending. Any thread. */

@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +53,7 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
     private volatile boolean isPassedOn;
     private final Clock clock;
     private final RegistrationBody body;
+    private final BooleanSupplier relays;
 
     // written by: admin, one change at a time
     private volatile BrokerIdentity identity;
@@ -63,7 +65,9 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
             BrokerIdentity identity,
             RegistrationConfig config,
             TopicConfigs topics,
-            long startMillis) {
+            long startMillis,
+            BooleanSupplier relays) {
+        this.relays = relays;
         this.identity = identity;
         this.topics = topics;
         this.scheduler = host.scheduler();
@@ -88,7 +92,8 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
                                         body,
                                         client,
                                         scheduler,
-                                        succeedsMaster))
+                                        succeedsMaster,
+                                        relays))
                 .toList();
     }
 
@@ -192,6 +197,11 @@ public final class NamesrvRegistration implements TopicChangeListener, AutoClose
     @Override
     public void onRoutesChanged() {
         registerAll();
+    }
+
+    /** This slave has begun or ceased to be fit to stand in for its master. */
+    public void onRelayingChanged() {
+        onScheduler(() -> links.forEach(NamesrvLink::beatNow));
     }
 
     /** Sends full registrations now, for changes that affect many topics. */

@@ -6,6 +6,7 @@ import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.topic.TopicConfigs;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Keeps the broker and its topics known to the name servers. */
@@ -23,7 +24,8 @@ public final class RegistrationFeature {
             Supplier<BrokerIdentity> identity,
             Supplier<RegistrationConfig> config,
             Leadership leadership,
-            TopicConfigs topics) {
+            TopicConfigs topics,
+            BooleanSupplier relays) {
         this.live = host.live();
         this.topics = topics;
         long startMillis = START_MILLIS.in(host, host.clock()::millis); // not that of the role
@@ -33,7 +35,8 @@ public final class RegistrationFeature {
             topics.renewVersion(leadership.epoch());
         }
         nameServers =
-                new NamesrvRegistration(host, identity.get(), config.get(), topics, startMillis);
+                new NamesrvRegistration(
+                        host, identity.get(), config.get(), topics, startMillis, relays);
 
         live.onChange(() -> change(identity.get(), config.get()));
         host.store().failingTasks().watch("registration", nameServers::trouble);

@@ -8,17 +8,19 @@ import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
+import io.apogeemq.remoting.protocol.register.RelayOffer;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /** Builds the requests in which a broker tells a name server who it is. */
-record RegistrationRequests(BrokerIdentity identity, long startMillis, String externalAddress) {
+record RegistrationRequests(
+        BrokerIdentity identity, long startMillis, String externalAddress, BooleanSupplier relays) {
     /** After this time the name server drops a broker whose machine has vanished; else after 120 s. */
     private static final Duration SILENCE_LIMIT = Duration.ofSeconds(10);
 
     RemotingCommand heartbeat() {
         int none = BrokerHeartbeatRequestHeader.NO_VALUE;
-        return RemotingCommand.request(
-                RequestCode.BROKER_HEARTBEAT,
+        var header =
                 new BrokerHeartbeatRequestHeader(
                         identity.clusterName(),
                         identity.address(),
@@ -28,7 +30,8 @@ record RegistrationRequests(BrokerIdentity identity, long startMillis, String ex
                         none,
                         none,
                         none,
-                        none));
+                        none);
+        return withOffer(RemotingCommand.request(RequestCode.BROKER_HEARTBEAT, header));
     }
 
     RemotingCommand query(DataVersion version) {
@@ -55,8 +58,7 @@ record RegistrationRequests(BrokerIdentity identity, long startMillis, String ex
     }
 
     private RemotingCommand registration(int code, byte[] body, String zone, boolean hasAllTopics) {
-        return RemotingCommand.request(
-                code,
+        var header =
                 new RegisterBrokerRequestHeader(
                         identity.brokerName(),
                         identity.address(),
@@ -70,7 +72,11 @@ record RegistrationRequests(BrokerIdentity identity, long startMillis, String ex
                         zone,
                         hasAllTopics,
                         startMillis,
-                        externalAddress),
-                body);
+                        externalAddress);
+        return withOffer(RemotingCommand.request(code, header, body));
+    }
+
+    private RemotingCommand withOffer(RemotingCommand request) {
+        return relays.getAsBoolean() ? RelayOffer.addTo(request) : request;
     }
 }

@@ -32,6 +32,12 @@ final class Line {
     /** After that, a producer is better off with another replica set. */
     private static final Duration PATIENCE = Duration.ofMillis(800);
 
+    /**
+     * For a send while an election can be expected. Apache's client repeats no asynchronous send that
+     * was refused, and a synchronous one needs the last of its three seconds for another set.
+     */
+    private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(2);
+
     /** While a master is certain to come. A producer with a selector has no other set. */
     static final Duration LONG_PATIENCE = Duration.ofMillis(2500);
 
@@ -297,7 +303,11 @@ final class Line {
             return waited >= SHORT_PATIENCE.toNanos();
         }
         boolean isPlanned = request.arrivedNanos() - handOverNanos < LONG_PATIENCE.toNanos();
-        return waited >= (isPlanned || isBehind ? LONG_PATIENCE : PATIENCE).toNanos();
+        if (isPlanned || isBehind) {
+            return waited >= LONG_PATIENCE.toNanos();
+        }
+        boolean awaitsElection = request.isSend() && relay.keeper().canStandIn();
+        return waited >= (awaitsElection ? ELECTION_PATIENCE : PATIENCE).toNanos();
     }
 
     private boolean isOutOfTime() {

@@ -30,6 +30,9 @@ public final class Relay implements AutoCloseable {
     /** A master that has resigned may withdraw that, so it is asked again after this time. */
     private static final Duration RESIGNED_TIME = Duration.ofSeconds(1);
 
+    /** No election is in sight after this time, so a wait would only keep producers from the other sets. */
+    private static final Duration ELECTION_TIME = Duration.ofSeconds(5);
+
     private record Resigned(Master master, long heardNanos) {}
 
     private final RoleKeeper keeper;
@@ -140,6 +143,10 @@ public final class Relay implements AutoCloseable {
         var passed = new Passed(request, reply, clock.nanoTime());
         if (isDraining && passed.isLongPoll()) { // after an empty answer it would be back at once
             passed.fail(PassedOn.notTaken("this broker closes its ports"));
+            return;
+        }
+        if (passed.isSend() && !passed.isOneWay() && keeper.lacksMasterFor(ELECTION_TIME)) {
+            passed.fail(PassedOn.notTaken("none has been elected, see 'mqadmin doctor'"));
             return;
         }
         int code = request.code();

@@ -77,6 +77,11 @@ public final class RelayFeature {
                 .release((request, reply) -> wrapped.get(request.code()).process(request, reply));
     }
 
+    /** Whether routes may name this slave in place of a missing master. Any thread. */
+    public boolean canStandIn() {
+        return !host.isMaster() && !host.isStandby() && relay.keeper().canStandIn();
+    }
+
     private RequestProcessor around(int code, RequestProcessor handler) {
         var use = ConnectionUses.Use.of(code);
         boolean isRelayed = RELAYED.contains(code) && !host.isStandby();

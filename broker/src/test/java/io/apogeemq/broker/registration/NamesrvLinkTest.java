@@ -152,7 +152,8 @@ class NamesrvLinkTest {
                             new LargeBody(config, journals.restart()),
                             client,
                             scheduler,
-                            false);
+                            false,
+                            () -> false);
 
             scheduler.execute(link::start);
 

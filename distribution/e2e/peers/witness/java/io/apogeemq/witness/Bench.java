@@ -219,7 +219,11 @@ final class Bench {
      * default, because no route is polled while one waits for a silent broker.
      */
     void pollRoutesEverySecond() {
-        pollMillis = 1000;
+        pollRoutesEvery(1000);
+    }
+
+    void pollRoutesEvery(int millis) {
+        pollMillis = millis;
         heartbeatMillis = new ClientConfig().getHeartbeatBrokerInterval();
     }
 

@@ -14,6 +14,7 @@ final class Scenarios {
         BY_NAME.put("send-batch", SendScenarios::batch);
         BY_NAME.put("send-selector", SendScenarios::selector);
         BY_NAME.put("send-new-topic", SendScenarios::newTopic);
+        BY_NAME.put("keyed-failover", KeyedFailoverScenario::run);
         BY_NAME.put("send-on", ForwardScenario::run);
         BY_NAME.put("echo", ForwardScenario::echo);
         BY_NAME.put("push-concurrent", PushScenarios::concurrent);

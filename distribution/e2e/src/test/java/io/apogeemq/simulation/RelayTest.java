@@ -240,7 +240,17 @@ class RelayTest {
                     assertAnswer(
                             ResponseCode.SERVICE_NOT_AVAILABLE,
                             call(client, slave, message(TOPIC, "a")));
-                    assertTrue(cluster.time.now() - begin < Timeline.SECOND);
+                    assertTrue(cluster.time.now() - begin < 2200 * Timeline.MILLISECOND);
+                });
+    }
+
+    @Test
+    void aSendOutlastsAUsualElection() {
+        play(
+                client -> {
+                    loseMasterFor(1);
+
+                    assertAnswer(ResponseCode.SUCCESS, call(client, slave, message(TOPIC, "a")));
                 });
     }
 

@@ -56,10 +56,11 @@ record BorrowedRoutes(Map<String, String> lenders, Caller caller, Clock clock) {
 
     /** Without queues if the topic does not exist. */
     CompletableFuture<TopicRouteData> route(
-            String topic, TopicRouteData own, AddressKind addresses) {
+            GetRouteInfoRequestHeader asked, TopicRouteData own, AddressKind addresses) {
         return ask(
                         RequestCode.GET_ROUTEINFO_BY_TOPIC,
-                        new GetRouteInfoRequestHeader(topic, true, "", false),
+                        new GetRouteInfoRequestHeader(
+                                asked.topic(), true, "", false, asked.realMasters()),
                         addresses,
                         it -> it.isSuccess() ? TopicRouteData.fromJson(it.body()) : NO_ROUTE)
                 .thenApply(lent -> merged(own, lent));

@@ -112,12 +112,10 @@ record BrokerGroup(
         return sameOr(new BrokerGroup(withMembers(members), servers, Map.of()));
     }
 
-    /**
-     * The group as clients see it when the slave with the smallest id acts as master, under id 0.
-     */
-    BrokerData withActingMaster() {
+    /** The group as clients see it when this slave acts as master, under id 0. */
+    BrokerData withActingMaster(long slaveId) {
         SortedMap<Long, String> members = new TreeMap<>(data.brokerAddrs());
-        members.put(BrokerData.MASTER_ID, members.remove(members.firstKey()));
+        members.put(BrokerData.MASTER_ID, members.remove(slaveId));
         return withMembers(members);
     }
 

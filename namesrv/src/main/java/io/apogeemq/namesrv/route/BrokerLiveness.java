@@ -52,6 +52,18 @@ public final class BrokerLiveness {
         return Optional.ofNullable(brokers.get(address));
     }
 
+    /** Whether this broker was heard in the last seconds, and relays or has become the master. */
+    boolean takesSends(BrokerAddress address) {
+        LiveBroker broker = brokers.get(address);
+        return broker != null
+                && (broker.relays() || broker.brokerId() == BrokerData.MASTER_ID)
+                && broker.isHeardSince(clock.nanoTime() - HEARD_WITHIN.toNanos());
+    }
+
+    long nanoTime() {
+        return clock.nanoTime();
+    }
+
     int count() {
         return brokers.size();
     }

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * A registered broker: its last registration, and when it was last heard from.
  *
- * <p>Threads: immutable except for the time, which registry and io threads write and any thread
+ * <p>Threads: immutable except for the volatile fields, which registry and io threads write and any thread
  * reads.
  */
 final class LiveBroker {
@@ -25,6 +25,7 @@ final class LiveBroker {
     private final boolean registersAllTopics;
     private volatile boolean mustRegister; // written by: registry
     private volatile long lastHeardNanos;
+    private volatile boolean relays;
 
     LiveBroker(Registration registration, long nowNanos) {
         this.address = registration.address();
@@ -37,6 +38,7 @@ final class LiveBroker {
         this.run = registration.run();
         this.registersAllTopics = registration.hasAllTopics() || registration.changes().isPresent();
         this.lastHeardNanos = nowNanos;
+        this.relays = registration.relays();
     }
 
     BrokerAddress address() {
@@ -87,6 +89,15 @@ final class LiveBroker {
 
     BrokerRun run() {
         return run;
+    }
+
+    /** Whether this slave offers to stand in for its master. */
+    boolean relays() {
+        return relays;
+    }
+
+    void setRelays(boolean now) {
+        relays = now;
     }
 
     void heard(long nowNanos) {

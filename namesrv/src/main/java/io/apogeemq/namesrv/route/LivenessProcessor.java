@@ -7,6 +7,7 @@ import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.register.QueryDataVersionResponseHeader;
+import io.apogeemq.remoting.protocol.register.RelayOffer;
 import io.apogeemq.remoting.protocol.register.TopicChanges;
 import io.apogeemq.remoting.server.Reply;
 import java.util.Optional;
@@ -29,7 +30,13 @@ public final class LivenessProcessor {
     public void heartbeat(RemotingCommand request, Reply reply) {
         BrokerHeartbeatRequestHeader header =
                 request.fields().as(BrokerHeartbeatRequestHeader.class);
-        liveness.heard(new BrokerAddress(header.clusterName(), header.brokerAddr()));
+        var address = new BrokerAddress(header.clusterName(), header.brokerAddr());
+        // An elected slave stands in until it is registered as the master, and its heartbeats may
+        // come first.
+        liveness.find(address)
+                .filter(it -> it.brokerId() == header.brokerId())
+                .ifPresent(it -> it.setRelays(RelayOffer.isIn(request)));
+        liveness.heard(address);
         reply.succeed();
     }
 

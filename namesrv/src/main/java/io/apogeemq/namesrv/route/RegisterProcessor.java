@@ -14,6 +14,7 @@ import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerRequestHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerResponseHeader;
+import io.apogeemq.remoting.protocol.register.RelayOffer;
 import io.apogeemq.remoting.protocol.register.TopicChanges;
 import io.apogeemq.remoting.server.Reply;
 import java.time.Duration;
@@ -240,6 +241,7 @@ public final class RegisterProcessor {
                 changes,
                 body.filterServerList(),
                 header.startMillis(),
+                RelayOffer.isIn(request),
                 reply.connection());
     }
 

@@ -30,6 +30,7 @@ record Registration(
         Optional<TopicChanges> changes, // if the topics above are only these
         List<String> filterServers,
         long startMillis,
+        boolean relays, // this slave may stand in for its master
         Connection connection) {
 
     /**

@@ -2,11 +2,13 @@ package io.apogeemq.namesrv.route;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Encodes a route as {@link TopicRouteData} does, by joining parts that were encoded once for each
@@ -51,9 +53,11 @@ final class RouteJson {
             }
             EncodedGroup encoded = snapshot.requireEncodedGroup(placed.brokerName());
             BrokerGroup group = encoded.group();
+            Optional<BrokerData> acting =
+                    view.withSlaveAsMaster(topic.topic(), group, placed, snapshot);
             brokers[i] =
-                    view.showsActingMaster(topic.topic(), group, placed)
-                            ? EncodedGroup.encode(group.withActingMaster(), isStandard)
+                    acting.isPresent()
+                            ? EncodedGroup.encode(acting.get(), isStandard)
                             : encoded.json(isStandard);
             queues[i] = placed.json();
             filterServers.putAll(group.filterServers());

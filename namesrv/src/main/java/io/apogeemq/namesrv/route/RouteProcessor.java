@@ -119,7 +119,7 @@ public final class RouteProcessor implements RequestProcessor {
         boolean isStandard =
                 header.acceptStandardJsonOnly()
                         || request.version() >= FIRST_VERSION_WITH_STANDARD_JSON;
-        RouteView view = view(header.topic(), current);
+        RouteView view = view(header, current);
         BorrowedRoutes borrowed = routes.borrowed().forAnswerTo(request);
         if (borrowed.isEmpty() && !wantsZone(header) && topic.isPresent()) {
             routes.clients()
@@ -140,7 +140,7 @@ public final class RouteProcessor implements RequestProcessor {
                                                 List.of(),
                                                 Map.of(),
                                                 Map.of()));
-        borrowed.route(header.topic(), own, addresses)
+        borrowed.route(header, own, addresses)
                 .thenAccept(it -> answer(reply, header, it, isStandard));
     }
 
@@ -177,13 +177,13 @@ public final class RouteProcessor implements RequestProcessor {
         }
     }
 
-    private RouteView view(String topic, RouteRules current) {
-        if (current.orderMessageEnable()) {
-            return new RouteView(
-                    current.supportActingMaster(),
-                    configs.value(KvConfigs.ORDER_NAMESPACE, topic).orElse(""));
-        }
-        return current.supportActingMaster() ? RouteView.WITH_ACTING_MASTER : RouteView.PLAIN;
+    private RouteView view(GetRouteInfoRequestHeader asked, RouteRules current) {
+        return new RouteView(
+                current.supportActingMaster(),
+                current.orderMessageEnable()
+                        ? configs.value(KvConfigs.ORDER_NAMESPACE, asked.topic()).orElse("")
+                        : "",
+                asked.realMasters() ? Optional.empty() : Optional.of(routes.standIns()));
     }
 
     private static RequestRefused notFound(String topic, RouteSnapshot snapshot) {

@@ -152,9 +152,8 @@ final class RouteSnapshot {
             BrokerGroup group = requireGroup(placed.brokerName());
             queues.add(placed.queues());
             brokers.add(
-                    view.showsActingMaster(topic.topic(), group, placed)
-                            ? group.withActingMaster()
-                            : group.data());
+                    view.withSlaveAsMaster(topic.topic(), group, placed, this)
+                            .orElse(group.data()));
             filterServers.putAll(group.filterServers());
             placed.mapping().ifPresent(mapping -> mappings.put(placed.brokerName(), mapping));
         }

@@ -33,6 +33,7 @@ public final class RouteTable {
     private final BrokerLiveness liveness;
     private final RegistryLimits limits;
     private final WriteBans bans;
+    private final StandIns standIns;
     private final TopicsByBroker placed = new TopicsByBroker();
 
     /** Deleted topics, by brokers that may still have them. Confined to: registry. */
@@ -50,6 +51,7 @@ public final class RouteTable {
         this.liveness = liveness;
         this.limits = limits;
         this.bans = new WriteBans(limits.brokers());
+        this.standIns = new StandIns(liveness);
     }
 
     RouteSnapshot snapshot() {
@@ -58,6 +60,10 @@ public final class RouteTable {
 
     BrokerLiveness liveness() {
         return liveness;
+    }
+
+    StandIns standIns() {
+        return standIns;
     }
 
     ClientDismissal clients() {
@@ -155,6 +161,7 @@ public final class RouteTable {
             leftOut = putTopics(broker, group, isFirst || isNewVersion(broker), topics);
         }
         liveness.put(broker);
+        standIns.onChange(before, group);
         snapshot = snapshot.with(group, topics.done());
         if (broker.isMaster()
                 && liveness.departed().isRetired(broker.brokerName())
@@ -364,7 +371,9 @@ public final class RouteTable {
                 == BrokerData.MASTER_ID) { // without one, routes may close by themselves
             liveness.departed().setClosed(brokerName, !hasWritableTopic(brokerName));
         }
-        BrokerGroup group = snapshot.requireGroup(brokerName).without(address.address());
+        BrokerGroup before = snapshot.requireGroup(brokerName);
+        BrokerGroup group = before.without(address.address());
+        standIns.onChange(before, group);
         TopicIndex.Edit topics = snapshot.topics().edit();
         if (group.isEmpty()) {
             unconfirmedDeletions.remove(brokerName);

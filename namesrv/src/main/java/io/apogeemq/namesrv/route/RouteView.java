@@ -4,25 +4,32 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.route.BrokerData;
+import java.util.Optional;
 
-/** Additions to a route that depend on the settings. */
+/** Additions to a route that depend on the settings, and on who asks. */
 record RouteView(
-        boolean withActingMaster, // a slave replaces a missing master
-        String orderConf) { // broker:queues;broker:queues; empty: none
-
-    static final RouteView PLAIN = new RouteView(false, "");
-    static final RouteView WITH_ACTING_MASTER = new RouteView(true, "");
+        boolean withActingMaster, // a slave replaces a missing master, for reading only
+        String orderConf, // broker:queues;broker:queues; empty: none
+        Optional<StandIns> standIns) { // empty: the asker wants the real masters
 
     RouteView {
         requireNonNull(orderConf, "orderConf");
     }
 
-    /** Whether a slave of this group appears as its master in the route of the topic. */
-    boolean showsActingMaster(String topic, BrokerGroup group, TopicOnBroker placed) {
-        return withActingMaster
+    /** The members of a group with a slave as their master, if the route of the topic shows one. */
+    Optional<BrokerData> withSlaveAsMaster(
+            String topic, BrokerGroup group, TopicOnBroker placed, RouteSnapshot snapshot) {
+        if (group.hasMaster() || topic.startsWith(TopicName.SYNC_MEMBER_PREFIX)) {
+            return Optional.empty();
+        }
+        if (withActingMaster
                 && group.data().enableActingMaster()
-                && !group.hasMaster()
-                && !QueuePermission.isWritable(placed.queues().perm())
-                && !topic.startsWith(TopicName.SYNC_MEMBER_PREFIX);
+                && !QueuePermission.isWritable(placed.queues().perm())) {
+            return Optional.of(group.withActingMaster(group.data().brokerAddrs().firstKey()));
+        }
+        // Whatever the topic is: a client has one table of addresses for all of them.
+        return standIns.flatMap(it -> it.idIn(placed.brokerName(), snapshot))
+                .map(group::withActingMaster);
     }
 }

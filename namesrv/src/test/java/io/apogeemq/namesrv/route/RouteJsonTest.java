@@ -38,7 +38,10 @@ class RouteJsonTest {
 
             RouteSnapshot snapshot = table.snapshot();
             RouteView view =
-                    new RouteView(random.nextBoolean(), random.nextBoolean() ? text() : "");
+                    new RouteView(
+                            random.nextBoolean(),
+                            random.nextBoolean() ? text() : "",
+                            Optional.of(table.standIns()));
             snapshot.topics().forEach(topic -> assertSameBytes(topic, snapshot, view));
         }
     }
@@ -74,6 +77,7 @@ class RouteJsonTest {
                 Optional.empty(),
                 random.nextInt(8) == 0 ? List.of(text()) : List.of(),
                 plain.startMillis(),
+                random.nextBoolean(),
                 plain.connection());
     }
 

@@ -59,7 +59,7 @@ class RouteReadersTest {
             RouteSnapshot snapshot = table.snapshot();
             Optional<TopicPlacement> topic = snapshot.topics().find("x");
             if (topic.isPresent()) {
-                byte[] json = RouteJson.of(topic.get(), snapshot, RouteView.PLAIN, true);
+                byte[] json = RouteJson.of(topic.get(), snapshot, TestBroker.PLAIN_VIEW, true);
                 TopicRouteData route = TopicRouteData.fromJson(json);
                 assertEquals(
                         route.queueDatas().stream().map(QueueData::brokerName).toList(),

@@ -74,7 +74,7 @@ class RouteTablePropertyTest {
         expected.forEach(
                 (topic, brokers) -> {
                     TopicPlacement placed = snapshot.topics().find(topic).orElseThrow();
-                    byte[] json = RouteJson.of(placed, snapshot, RouteView.PLAIN, true);
+                    byte[] json = RouteJson.of(placed, snapshot, TestBroker.PLAIN_VIEW, true);
                     TopicRouteData route = TopicRouteData.fromJson(json);
                     Map<String, Integer> perms = new TreeMap<>();
                     for (QueueData queues : route.queueDatas()) {

@@ -13,6 +13,7 @@ import io.apogeemq.remoting.protocol.route.QueueData;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The registration rules, one by one. */
@@ -404,11 +405,10 @@ class RouteTableTest {
     void showsTheActingMaster() {
         register(SLAVE.withActingMaster().registers("x", "rmq_sys_SYNC_BROKER_MEMBER_b"));
 
-        assertEquals(Map.of(0L, "h1:1"), seenMembers("x", RouteView.WITH_ACTING_MASTER));
-        assertEquals(Map.of(1L, "h1:1"), seenMembers("x", RouteView.PLAIN));
-        assertEquals(
-                Map.of(1L, "h1:1"),
-                seenMembers("rmq_sys_SYNC_BROKER_MEMBER_b", RouteView.WITH_ACTING_MASTER));
+        var acting = new RouteView(true, "", Optional.empty());
+        assertEquals(Map.of(0L, "h1:1"), seenMembers("x", acting));
+        assertEquals(Map.of(1L, "h1:1"), seenMembers("x", TestBroker.PLAIN_VIEW));
+        assertEquals(Map.of(1L, "h1:1"), seenMembers("rmq_sys_SYNC_BROKER_MEMBER_b", acting));
     }
 
     private Map<Long, String> seenMembers(String topic, RouteView view) {

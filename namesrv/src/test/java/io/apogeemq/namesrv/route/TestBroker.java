@@ -23,6 +23,8 @@ record TestBroker(
         DataVersion version,
         Connection connection) {
 
+    static final RouteView PLAIN_VIEW = new RouteView(false, "", Optional.empty());
+
     static TestBroker of(String name, long id, String address) {
         return new TestBroker(
                 "C",
@@ -117,6 +119,7 @@ record TestBroker(
                 Optional.empty(),
                 List.of(),
                 RegisterBrokerRequestHeader.UNKNOWN_START,
+                false,
                 connection);
     }
 }

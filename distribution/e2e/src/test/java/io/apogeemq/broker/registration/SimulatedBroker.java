@@ -68,7 +68,8 @@ public final class SimulatedBroker implements AutoCloseable {
                         topics,
                         client,
                         scheduler,
-                        false);
+                        false,
+                        () -> false);
     }
 
     public void start() {

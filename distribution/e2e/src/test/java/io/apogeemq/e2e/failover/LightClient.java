@@ -131,7 +131,7 @@ final class LightClient {
         var request =
                 RemotingCommand.request(
                         RequestCode.GET_ROUTEINFO_BY_TOPIC,
-                        new GetRouteInfoRequestHeader(name, false, "", false));
+                        new GetRouteInfoRequestHeader(name, false, "", false, false));
         return call("route", nameServers.get(asked % nameServers.size()), request, TIMEOUT)
                 .thenCompose(
                         answer -> {

@@ -9,9 +9,15 @@ import java.util.Objects;
  * Header of GET_ROUTEINFO_BY_TOPIC (105).
  *
  * <p>Source: wire spec, requests-core, "Route".
+ *
+ * @param realMasters no slave may stand in for a missing master. Only ApogeeMQ has this field.
  */
 public record GetRouteInfoRequestHeader(
-        String topic, boolean acceptStandardJsonOnly, String zoneName, boolean zoneMode)
+        String topic,
+        boolean acceptStandardJsonOnly,
+        String zoneName,
+        boolean zoneMode,
+        boolean realMasters)
         implements CommandHeader {
 
     public GetRouteInfoRequestHeader {
@@ -19,12 +25,26 @@ public record GetRouteInfoRequestHeader(
         Objects.requireNonNull(zoneName, "zoneName");
     }
 
+    /** Asks for the real masters, as all our programs do. */
+    public GetRouteInfoRequestHeader(
+            String topic, boolean acceptStandardJsonOnly, String zoneName, boolean zoneMode) {
+        this(topic, acceptStandardJsonOnly, zoneName, zoneMode, true);
+    }
+
     public static GetRouteInfoRequestHeader read(HeaderFields in) {
         return new GetRouteInfoRequestHeader(
                 in.requireString("topic"),
                 in.booleanOr("acceptStandardJsonOnly", false),
                 in.stringOr("__ZONE_NAME", ""),
-                in.booleanOr("__ZONE_MODE", false));
+                in.booleanOr("__ZONE_MODE", false),
+                in.booleanOr("realMasters", isFromOurProgram(in)));
+    }
+
+    /** Up to 0.7.0 they don't say what they want. Nobody else sends a zone mode without a zone. */
+    private static boolean isFromOurProgram(HeaderFields in) {
+        return in.booleanOr("acceptStandardJsonOnly", false)
+                && in.has("__ZONE_MODE")
+                && !in.has("__ZONE_NAME");
     }
 
     @Override
@@ -33,5 +53,6 @@ public record GetRouteInfoRequestHeader(
         out.put("acceptStandardJsonOnly", acceptStandardJsonOnly);
         out.putUnlessEmpty("__ZONE_NAME", zoneName);
         out.put("__ZONE_MODE", zoneMode);
+        out.put("realMasters", realMasters);
     }
 }

@@ -1,0 +1,173 @@
+package io.apogeemq.witness;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyContext;
+import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendCallback;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
+
+/**
+ * Sends to the six queues of {@code orders} in every way, with a new route every 100 ms, and counts what goes wrong.
+ * The first line of input lets a second orderly consumer join. The second ends it, after some more sends.
+ */
+final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderly {
+    private static final String TOPIC = "orders";
+    private static final int KEYS = 6;
+    private static final int PAUSE_MILLIS = 100;
+    private static final int CLIENTS_DEFAULT_TIMEOUT_MILLIS = 3000;
+
+    private final Bench bench;
+    private final DefaultMQProducer producer;
+    private final ScheduledExecutorService senders = Executors.newScheduledThreadPool(KEYS + 3);
+    private final Map<String, Integer> counts = new ConcurrentSkipListMap<>();
+    private final Map<Integer, MessageQueue> queueOfKey = new ConcurrentHashMap<>();
+    private final AtomicIntegerArray sent = new AtomicIntegerArray(KEYS);
+    private final AtomicIntegerArray received = new AtomicIntegerArray(KEYS);
+    private final Set<MessageQueue> inListener = ConcurrentHashMap.newKeySet();
+    private final Set<String> missingOneWay = ConcurrentHashMap.newKeySet();
+
+    private interface Send {
+        void run() throws Exception;
+    }
+
+    private KeyedFailoverScenario(Bench bench) throws Exception {
+        this.bench = bench;
+        bench.pollRoutesEvery(PAUSE_MILLIS);
+        producer = bench.producer();
+        producer.setSendMsgTimeout(CLIENTS_DEFAULT_TIMEOUT_MILLIS);
+    }
+
+    static String run(Bench bench) throws Exception {
+        return new KeyedFailoverScenario(bench).play();
+    }
+
+    private String play() throws Exception {
+        join();
+        IntStream.range(0, KEYS).forEach(key -> repeat("failedKeyed", () -> sendKeyed(key)));
+        repeat("failedSync", () -> producer.send(message("sync")));
+        repeat("failedAsync", () -> producer.send(message("async"), this));
+        repeat("failedOneWay", this::sendOneWay);
+        awaitMore(20);
+        counts.keySet().removeIf(it -> it.startsWith("failed")); // of cold servers
+        missingOneWay.clear();
+        bench.note("flowing");
+        bench.nextLine();
+        join();
+        bench.nextLine();
+        awaitMore(50);
+        senders.shutdown();
+        senders.awaitTermination(1, TimeUnit.MINUTES);
+        for (int key = 0; key < KEYS; key++) {
+            sendKeyed(key); // follows the one-way sends to its queue
+        }
+        awaitMore(0);
+        List.of("moved", "skipped", "twoOwners").forEach(it -> counts.putIfAbsent(it, 0));
+        counts.put("missingOneWay", missingOneWay.size());
+        counts.put(
+                "sets",
+                (int)
+                        queueOfKey.values().stream()
+                                .map(MessageQueue::getBrokerName)
+                                .distinct()
+                                .count());
+        return counts.toString().replaceAll("[{},]", "");
+    }
+
+    private void join() throws Exception {
+        DefaultMQPushConsumer consumer = bench.member("billing");
+        consumer.subscribe(TOPIC, "*");
+        consumer.registerMessageListener(this);
+        consumer.start();
+    }
+
+    private void awaitMore(int messages) {
+        int[] wanted = IntStream.range(0, KEYS).map(key -> sent.get(key) + messages).toArray();
+        Expect.soon(
+                () -> IntStream.range(0, KEYS).allMatch(key -> received.get(key) >= wanted[key]),
+                () -> "sent " + sent + ", received " + received + ", " + counts);
+    }
+
+    private void repeat(String failure, Send send) {
+        Runnable counted =
+                () -> {
+                    try {
+                        send.run();
+                    } catch (Exception e) {
+                        count(failure);
+                    }
+                };
+        senders.scheduleWithFixedDelay(counted, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** After a failure, the next call sends the same message. */
+    private void sendKeyed(int key) throws Exception {
+        Message next = message(key + " " + (sent.get(key) + 1));
+        MessageQueue queue =
+                producer.send(next, new SelectMessageQueueByHash(), key).getMessageQueue();
+        sent.incrementAndGet(key);
+        if (!queueOfKey.computeIfAbsent(key, any -> queue).equals(queue)) {
+            count("moved");
+        }
+    }
+
+    private void sendOneWay() throws Exception {
+        String name = "oneway-" + System.nanoTime();
+        missingOneWay.add(name);
+        producer.sendOneway(message(name));
+    }
+
+    @Override
+    public void onSuccess(SendResult result) {}
+
+    @Override
+    public void onException(Throwable failure) {
+        count("failedAsync");
+    }
+
+    @Override
+    public ConsumeOrderlyStatus consumeMessage(List<MessageExt> one, ConsumeOrderlyContext from) {
+        if (!inListener.add(from.getMessageQueue())) {
+            count("twoOwners");
+        }
+        String[] words = new String(one.get(0).getBody(), UTF_8).split(" ", -1);
+        missingOneWay.remove(words[0]);
+        if (words.length == 2) {
+            int number = Integer.parseInt(words[1]);
+            if (number
+                    > received.getAndAccumulate(Integer.parseInt(words[0]), number, Math::max)
+                            + 1) {
+                count("skipped");
+            }
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5)); // so that two owners would meet
+        inListener.remove(from.getMessageQueue());
+        return ConsumeOrderlyStatus.SUCCESS;
+    }
+
+    private void count(String what) {
+        counts.merge(what, 1, Integer::sum);
+    }
+
+    private static Message message(String body) {
+        return new Message(TOPIC, body.getBytes(UTF_8));
+    }
+}
