@@ -50,6 +50,11 @@ public final class TransactionSender {
                 .filter(Connection::isWritable);
     }
 
+    /** Tells the account of its connection, if that is still open. */
+    public void noteEndedTransaction() {
+        Optional.ofNullable(connection).ifPresent(it -> it.account(user).noteEndedTransaction());
+    }
+
     /** Whether the member is the same client, on whichever connection. */
     public boolean is(ProducerMember member) {
         return member.clientId().equals(clientId) && member.rights().user().equals(user);

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The connected producers of a group, ranked by how likely they are to know one transaction. Applications may share a
@@ -100,11 +101,21 @@ final class CheckCandidates {
         return sender.filter(any -> own.isEmpty());
     }
 
+    /** Whether the sender is connected, but has sent no heartbeat on that connection. */
+    boolean hasNamelessSender() {
+        return sender.filter(it -> it.clientId().isEmpty())
+                .flatMap(it -> it.connectionFor(topic))
+                .isPresent();
+    }
+
     /** Whether this connection may belong to another application: it has not sent to the topic, and the group is shared. */
     boolean isStranger(Connection connection) {
-        return knowsSenders()
-                && others(0).stream().anyMatch(it -> it.connection().equals(connection))
-                && producers.senders().hasSender(group, this::isOfOtherApplication);
+        return others(0).stream().anyMatch(it -> it.connection().equals(connection)) && isShared();
+    }
+
+    /** Whether the group is known to have the application of this transaction, and another one. */
+    boolean isShared() {
+        return knowsSenders() && producers.senders().hasSender(group, this::isOfOtherApplication);
     }
 
     /** The sender, and then the others that have sent to the topic. The turn spreads questions among those. */
@@ -115,8 +126,9 @@ final class CheckCandidates {
     /** The idle members that may be the sender under another name. */
     List<ProducerMember> successors(long ageMillis, long turn) {
         // Apache's VIP channel and proxy send their heartbeats on another connection than their
-        // messages.
-        boolean isNameless = sender.filter(it -> it.clientId().isEmpty()).isPresent();
+        // messages. A relayed sender never has a name here.
+        boolean isNameless =
+                sender.filter(it -> it.clientId().isEmpty() && !it.isRelayed()).isPresent();
         return rotated(idle, turn).stream()
                 .filter(
                         it ->
@@ -132,6 +144,18 @@ final class CheckCandidates {
     /** Those that have not sent to the topic, the idle ones first. */
     List<ProducerMember> others(long turn) {
         return joined(rotated(idle, turn), rotated(ofOtherTopics, turn));
+    }
+
+    /** One of each kind among the others, so that no crowd of one kind delays the question to the right one. */
+    List<ProducerMember> someOthers(long turn, List<ProducerMember> except) {
+        return Stream.of(idle, ofOtherTopics)
+                .map(kind -> kind.stream().filter(it -> !except.contains(it)).toList())
+                .flatMap(kind -> oneOf(kind, turn).stream())
+                .toList();
+    }
+
+    static List<ProducerMember> oneOf(List<ProducerMember> members, long turn) {
+        return rotated(members, turn).stream().limit(1).toList();
     }
 
     private static List<ProducerMember> rotated(List<ProducerMember> members, long turn) {

@@ -6,24 +6,13 @@ import io.apogeemq.broker.group.RemoteProducers;
 import io.apogeemq.broker.group.TransactionSender;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.SourceRecord;
-import io.apogeemq.common.access.IpAddress;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.remoting.client.Response;
-import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderFields;
-import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.transaction.CheckTransactionStateRequestHeader;
-import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
-import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Asks a producer how a transaction ended: CHECK_TRANSACTION_STATE (39), which it answers with
@@ -32,54 +21,45 @@ import java.util.function.BiConsumer;
  * <p>Threads: safe for any thread.
  */
 final class CheckRequests {
-    private static final String GROUP = "producerGroup";
-    private static final String TOPIC = "addressedTopic";
-    private static final String BORN_ADDRESS = "bornAddress";
-    private static final String BORN_PORT = "bornPort";
-    private static final String SENDERS_ONLY = "sendersOnly";
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
-
     /** In intervals. A round begins an interval after the last has ended, so it may be late. */
     private static final double FIRST_ROUND = 1.5;
 
-    /** A raised transactionCheckMax must not keep a transaction from an idle instance for days. */
+    /** A raised transactionCheckMax must not keep an idle instance from rolling back for days. */
     private static final int MOST_ROUNDS_OF_WAITING = 15;
 
-    private record Wanted(
-            String group, String topic, InetSocketAddress bornHost, boolean isForSenders) {}
+    private static final Consumer<CheckQuestion> NOBODY = question -> {};
 
     private final ProducerGroups producers;
-    private final RemoteProducers remote;
+    private final PassedChecks elsewhere;
     private final String brokerName;
-
-    /** The producers that no other member had in this round. */
-    private final Set<Wanted> absent = ConcurrentHashMap.newKeySet();
 
     CheckRequests(ProducerGroups producers, RemoteProducers remote, String brokerName) {
         this.producers = producers;
-        this.remote = remote;
+        this.elsewhere = new PassedChecks(remote);
         this.brokerName = brokerName;
     }
 
     void beginRound() {
-        absent.clear();
+        elsewhere.beginRound();
     }
 
     /**
      * The way of one question.
      *
-     * @param isCounted false if nobody may be listening there, or the answer may not be relayed
+     * @param isCounted false if nobody may be listening there, or the sender is still awaited
      */
-    record Addressee(boolean isCounted, BiConsumer<CommandHeader, byte[]> delivery) {}
+    record Addressee(boolean isCounted, Consumer<CheckQuestion> delivery) {
+        static Addressee uncounted(Consumer<CheckQuestion> delivery) {
+            return new Addressee(false, delivery);
+        }
+    }
 
-    /**
-     * Whom to ask; empty if the question has to wait.
-     *
-     * @param checks how many counted questions there have been
-     */
+    /** Whom to ask; empty if there is nobody. */
     Optional<Addressee> choose(
-            HalfRecord half, int checks, long ageMillis, TransactionConfig config) {
+            HalfRecord half, HalfMessages halves, long ageMillis, TransactionConfig config) {
         var candidates = new CheckCandidates(producers, half);
+        long offset = half.record().queueOffset();
+        int checks = halves.checks(offset);
         double rounds =
                 (double) (ageMillis - half.immunityMillis(config.timeout()))
                         / config.interval().toMillis();
@@ -87,25 +67,51 @@ final class CheckRequests {
                 candidates.knowsSenders()
                         && rounds < Math.min(config.mostChecks(), MOST_ROUNDS_OF_WAITING) - 1;
         if (candidates.isEmpty()) {
-            return elsewhere(half, awaitsSenders);
+            var anybody = elsewhere.toAnybody(half, () -> awaitsSenders || candidates.isShared());
+            var sender = elsewhere.toSender(half, anybody.orElse(NOBODY));
+            return sender.or(() -> anybody).map(Addressee::uncounted);
         }
-        Optional<Addressee> missing =
-                candidates.missingSender().flatMap(it -> outsideGroup(it, half));
-        if (missing.isPresent() && checks == 0 && rounds < FIRST_ROUND) {
-            return missing;
+
+        List<ProducerMember> senders = candidates.senders(offset);
+        List<ProducerMember> likely =
+                senders.isEmpty() && candidates.knowsSenders()
+                        ? candidates.successors(ageMillis, offset)
+                        : senders;
+        boolean lacksSender =
+                awaitsSenders
+                        && senders.isEmpty()
+                        && (likely.isEmpty() || !candidates.hasNamelessSender());
+        boolean isEarly = lacksSender && (likely.isEmpty() || candidates.isShared());
+        Consumer<CheckQuestion> meanwhile =
+                isEarly ? early(half, candidates, likely, offset + (long) rounds) : NOBODY;
+
+        // One with a name has sent a heartbeat without this group, so it has probably left that.
+        boolean isFirst = checks == 0 && rounds < FIRST_ROUND;
+        var missing =
+                candidates
+                        .missingSender()
+                        .filter(it -> isFirst || (isEarly && it.clientId().isEmpty()))
+                        .flatMap(it -> outsideGroup(it, half, meanwhile));
+        if (missing.isPresent() || isEarly) {
+            return Optional.of(
+                    Addressee.uncounted(
+                            missing.or(() -> elsewhere.toSender(half, meanwhile))
+                                    .orElse(meanwhile)));
         }
-        long turn = half.record().queueOffset();
-        List<ProducerMember> likely = candidates.senders(turn);
-        if (likely.isEmpty() && candidates.knowsSenders()) {
-            likely = candidates.successors(ageMillis, turn);
+
+        // A newcomer that has not decided may be no successor, so the others get every second
+        // round.
+        if (lacksSender && checks > 0 && !halves.isCommitOnly(offset)) {
+            List<ProducerMember> older = candidates.someOthers(offset + checks, likely);
+            if (!older.isEmpty()) {
+                return Optional.of(Addressee.uncounted(forCommit(older)));
+            }
         }
-        if (likely.isEmpty() && awaitsSenders) {
-            return missing.or(() -> elsewhere(half, true));
-        }
-        List<ProducerMember> others = candidates.others(turn);
+        List<ProducerMember> others = candidates.others(offset);
         others.removeAll(likely);
-        return Optional.of(
-                at(inTurn(likely, others, checks, config.mostChecks()).connection(), true));
+        ProducerMember next = inTurn(likely, others, checks, config.mostChecks());
+        boolean isStranger = !senders.contains(next) && candidates.isShared();
+        return Optional.of(new Addressee(true, it -> it.ask(next.connection(), isStranger)));
     }
 
     /**
@@ -122,40 +128,42 @@ final class CheckRequests {
     }
 
     /** Reaches a sender whose heartbeat has not come here yet. */
-    private Optional<Addressee> outsideGroup(TransactionSender sender, HalfRecord half) {
+    private Optional<Consumer<CheckQuestion>> outsideGroup(
+            TransactionSender sender, HalfRecord half, Consumer<CheckQuestion> ifGone) {
         return sender.isRelayed()
-                ? elsewhere(half, true)
-                : sender.connectionFor(half.record().addressedTopic()).map(it -> at(it, false));
+                ? elsewhere.toSender(half, ifGone)
+                : sender.connectionFor(half.record().addressedTopic())
+                        .map(it -> question -> question.ask(it, false));
     }
 
-    private static Addressee at(Connection producer, boolean isCounted) {
-        return new Addressee(isCounted, (header, body) -> ask(producer, header, body));
+    /** While the sender is awaited, any other producer may know of a commit. */
+    private Consumer<CheckQuestion> early(
+            HalfRecord half,
+            CheckCandidates candidates,
+            List<ProducerMember> newcomers,
+            long turn) {
+        return forCommit(CheckCandidates.oneOf(newcomers, turn))
+                .andThen(forCommit(candidates.someOthers(turn, newcomers)))
+                .andThen(elsewhere.toAnybody(half, () -> true).orElse(NOBODY));
     }
 
-    private Optional<Addressee> elsewhere(HalfRecord half, boolean isForSenders) {
-        var wanted =
-                new Wanted(
-                        half.producerGroup(),
-                        half.record().addressedTopic(),
-                        half.record().bornSocket(),
-                        isForSenders);
-        return remote.mayExist() && !absent.contains(wanted)
-                ? Optional.of(
-                        new Addressee(false, (header, body) -> sendElsewhere(wanted, header, body)))
-                : Optional.empty();
+    private static Consumer<CheckQuestion> forCommit(List<ProducerMember> members) {
+        return question ->
+                members.stream()
+                        .map(ProducerMember::connection)
+                        .filter(Connection::isWritable)
+                        .forEach(it -> question.ask(it, true));
     }
 
-    /**
-     * @param number of this question about this transaction, from 1 on
-     * @return whether it counts
-     */
-    boolean send(HalfRecord half, int number, Addressee to) {
+    /** Asks, and notes that in the table. */
+    void send(HalfRecord half, HalfMessages halves, Addressee to) {
         Optional<Copy> target = Copy.toRealTopic(half.record());
         if (target.isEmpty()) {
-            return false;
+            return;
         }
 
         SourceRecord record = half.record();
+        int number = halves.checks(record.queueOffset()) + 1;
         byte[] properties =
                 target.get()
                         .with(PropertyKeys.TRANSACTION_CHECK_TIMES, Integer.toString(number))
@@ -172,58 +180,9 @@ final class CheckRequests {
                         brokerName);
         byte[] body = record.encodedAsIn(target.get().topic(), target.get().queueId(), properties);
 
-        to.delivery.accept(header, body);
-        return to.isCounted;
-    }
-
-    private static void ask(Connection producer, CommandHeader header, byte[] body) {
-        producer.oneway(RemotingCommand.request(RequestCode.CHECK_TRANSACTION_STATE, header, body));
-    }
-
-    private void sendElsewhere(Wanted wanted, CommandHeader check, byte[] body) {
-        CommandHeader header =
-                out -> {
-                    check.write(out);
-                    out.put(GROUP, wanted.group);
-                    out.put(TOPIC, wanted.topic);
-                    out.put(SENDERS_ONLY, wanted.isForSenders);
-                    out.put(BORN_ADDRESS, wanted.bornHost.getAddress().getHostAddress());
-                    out.put(BORN_PORT, wanted.bornHost.getPort());
-                };
-        remote.ask(RequestCode.PASS_CHECK, header, body, TIMEOUT)
-                .whenComplete(
-                        (answer, failure) -> {
-                            if (failure != null || answer.filter(Response::isSuccess).isEmpty()) {
-                                absent.add(wanted);
-                            }
-                        });
-    }
-
-    /** Handles PASS_CHECK. */
-    static void sendForMaster(ProducerGroups producers, RemotingCommand request, Reply master) {
-        HeaderFields fields = request.fields();
-        var header = CheckTransactionStateRequestHeader.read(fields);
-        var bornHost =
-                new InetSocketAddress(
-                        IpAddress.parse(fields.stringOr(BORN_ADDRESS, "0.0.0.0")).toInetAddress(),
-                        fields.intOr(BORN_PORT, 0));
-        var candidates =
-                new CheckCandidates(
-                        producers,
-                        fields.stringOr(GROUP, ""),
-                        fields.stringOr(TOPIC, ""),
-                        bornHost,
-                        header.tranStateTableOffset(),
-                        true);
-        List<ProducerMember> connected = candidates.senders(header.tranStateTableOffset());
-        if (connected.isEmpty() && !fields.booleanOr(SENDERS_ONLY, false)) {
-            connected = candidates.others(header.tranStateTableOffset());
-        }
-        if (connected.isEmpty()) {
-            RemoteProducers.answerAbsent(master);
-        } else {
-            ask(connected.get(0).connection(), header, request.bodyBytes());
-            master.succeed();
+        to.delivery.accept(new CheckQuestion(header, body, halves));
+        if (to.isCounted) {
+            halves.countCheck(record.queueOffset());
         }
     }
 }

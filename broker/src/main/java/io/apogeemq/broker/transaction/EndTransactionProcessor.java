@@ -1,7 +1,10 @@
 package io.apogeemq.broker.transaction;
 
+import static io.apogeemq.remoting.protocol.transaction.CheckTransactionStateRequestHeader.COMMIT_ONLY;
+
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.group.ProducerGroups;
+import io.apogeemq.broker.group.TransactionSender;
 import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.SourceRecord;
@@ -111,7 +114,7 @@ public final class EndTransactionProcessor implements RequestProcessor {
             HalfRecord half = new HalfRecord(SourceRecord.of(slice));
             reply.rights().requireStored(half.record().addressedTopic(), Rights.PUB);
             requireMatch(header, half);
-            reply.account().noteEndedTransaction();
+            noteEnded(header, half, reply);
             if (decision == EndTransactionRequestHeader.COMMIT) {
                 commit(header, half, reply, isStaged);
             } else if (decision == EndTransactionRequestHeader.ROLLBACK) {
@@ -166,14 +169,35 @@ public final class EndTransactionProcessor implements RequestProcessor {
     /** Its rollback may only mean that it does not know the transaction. One that is given up can still be resumed. */
     private void requireNoStranger(
             EndTransactionRequestHeader header, HalfRecord half, Reply reply) {
-        if (header.fromTransactionCheck()
-                && halves.isOpen(header.tranStateTableOffset())
-                && new CheckCandidates(producers, half).isStranger(reply.connection())) {
+        long offset = header.tranStateTableOffset();
+        boolean mayOnlyCommit =
+                header.transactionId().startsWith(COMMIT_ONLY)
+                        || (header.fromTransactionCheck()
+                                && (halves.isCommitOnly(offset)
+                                        || new CheckCandidates(producers, half)
+                                                .isStranger(reply.connection())));
+        if (mayOnlyCommit && halves.isOpen(offset)) {
             throw new RequestRefused(
                     ResponseCode.ILLEGAL_OPERATION,
-                    "applications share this producer group, and this producer has not sent to '"
+                    "the producer that was asked has not sent to '"
                             + half.record().addressedTopic()
-                            + "', so the transaction stays open: give each application its own producer group");
+                            + "', so the transaction stays open and is checked again: if applications share this producer group, give each its own");
+        }
+    }
+
+    /** The sender may answer checks on a second connection, but needs room for half messages on its first. */
+    private void noteEnded(EndTransactionRequestHeader header, HalfRecord half, Reply reply) {
+        reply.account().noteEndedTransaction();
+        if (header.fromTransactionCheck()) {
+            SourceRecord record = half.record();
+            producers
+                    .senders()
+                    .find(
+                            record.bornSocket(),
+                            record.queueOffset(),
+                            half.producerGroup(),
+                            record.addressedTopic())
+                    .ifPresent(TransactionSender::noteEndedTransaction);
         }
     }
 

@@ -3,6 +3,7 @@ package io.apogeemq.broker.transaction;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.function.IntPredicate;
 
 /**
@@ -46,6 +47,7 @@ final class HalfMessages {
     private short[] ring = new short[INITIAL_SPAN];
 
     private Account[] payers = new Account[INITIAL_SPAN]; // by the same slots; null: nobody pays
+    private BitSet commitOnly = new BitSet(); // by the same slots
     private long first; // no half message below is open
     private long end; // of the known ones
     private int open;
@@ -125,11 +127,14 @@ final class HalfMessages {
     private void grow() {
         short[] old = ring;
         Account[] oldPayers = payers;
+        BitSet oldCommitOnly = commitOnly;
+        commitOnly = new BitSet();
         ring = new short[old.length * 2];
         payers = new Account[ring.length];
         for (long at = Math.max(0, end - old.length); at < end; at++) {
             ring[slot(at)] = old[(int) (at & (old.length - 1))];
             payers[slot(at)] = oldPayers[(int) (at & (old.length - 1))];
+            commitOnly.set(slot(at), oldCommitOnly.get((int) (at & (old.length - 1))));
         }
     }
 
@@ -193,6 +198,7 @@ final class HalfMessages {
     private void settle(long queueOffset, HalfState how) {
         ring[slot(queueOffset)] = how.code;
         repay(slot(queueOffset));
+        commitOnly.clear(slot(queueOffset));
         open--;
         while (first < end && ring[slot(first)] < 0) {
             first++;
@@ -241,6 +247,18 @@ final class HalfMessages {
         if (code > 0 && (code & ~ENDING) <= MOST_CHECKS) {
             ring[slot(queueOffset)]++;
         }
+    }
+
+    /** Notes whether the producer that is asked now may only commit. */
+    synchronized void setCommitOnly(long queueOffset, boolean isCommitOnly) {
+        if (isOpen(queueOffset)) {
+            commitOnly.set(slot(queueOffset), isCommitOnly);
+        }
+    }
+
+    /** Whether the producer that was asked last may only commit. */
+    synchronized boolean isCommitOnly(long queueOffset) {
+        return isOpen(queueOffset) && commitOnly.get(slot(queueOffset));
     }
 
     /** The producer has answered, so the questions so far are no reason to give up. */

@@ -144,7 +144,7 @@ final class TransactionChecker implements TimedWork {
                         || halves.end() - queueOffset > HalfMessages.USUAL_SPAN;
         Optional<CheckRequests.Addressee> producer =
                 age >= half.immunityMillis(now.timeout())
-                        ? requests.choose(half, checks, age, now)
+                        ? requests.choose(half, halves, age, now)
                         : Optional.empty();
         if (!isLongHere && producer.isEmpty()) {
             return;
@@ -156,9 +156,7 @@ final class TransactionChecker implements TimedWork {
         } else if (isLongHere) {
             move(half, checks);
         } else {
-            if (requests.send(half, checks + 1, producer.orElseThrow())) {
-                halves.countCheck(queueOffset);
-            }
+            requests.send(half, halves, producer.orElseThrow());
             bytes += half.record().recordBytes();
         }
     }

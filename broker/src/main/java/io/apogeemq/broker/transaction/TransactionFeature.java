@@ -46,7 +46,7 @@ public final class TransactionFeature {
         host.serve(
                 PASS_CHECK,
                 (request, reply) ->
-                        CheckRequests.sendForMaster(core.groups().producers(), request, reply),
+                        PassedChecks.sendForMaster(core.groups().producers(), request, reply),
                 Permission.SERVER,
                 IO,
                 ANY_ROLE);

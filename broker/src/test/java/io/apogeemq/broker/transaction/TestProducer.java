@@ -1,6 +1,7 @@
 package io.apogeemq.broker.transaction;
 
 import static io.apogeemq.common.Deadlines.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
@@ -63,8 +64,12 @@ final class TestProducer implements AutoCloseable {
 
     /** Makes itself known, so that it can be asked. */
     TestProducer connect() {
+        return connect("client");
+    }
+
+    TestProducer connect(String clientId) {
         HeartbeatData data =
-                new HeartbeatData("client", List.of(new ProducerData(group)), List.of(), 0, false);
+                new HeartbeatData(clientId, List.of(new ProducerData(group)), List.of(), 0, false);
         BrokerFixture.get(
                         client.call(
                                 broker.address(),
@@ -132,6 +137,17 @@ final class TestProducer implements AutoCloseable {
                         question.header().tranStateTableOffset(),
                         question.header().commitLogOffset()),
                 decision);
+    }
+
+    /** Sends a half message on its own connection, so the broker knows its sender. */
+    void leaveOpen(String topic, String key) {
+        String properties = "TRAN_MSG\1true\2PGROUP\1" + group + "\2UNIQ_KEY\1" + key;
+        var half =
+                RemotingCommand.request(
+                        RequestCode.SEND_MESSAGE_V2,
+                        BrokerFixture.sendHeader(topic, 0).asV2(properties),
+                        new byte[1]);
+        assertEquals(0, BrokerFixture.get(broker.callAsync(client, half)).code());
     }
 
     int questionsWaiting() {

@@ -158,25 +158,36 @@ class TransactionCheckerTest {
     }
 
     @Test
-    void waitsForADeadSenderAsLongAsItsQuestionsWouldTake() {
+    void asksTheOthersAtOnceButCountsNothingWhileTheSenderMayReturn() {
         sentTo("Other", join("o"));
         openTransaction(join("s"));
 
         producers.connectionClosed(named.get("s"));
 
-        assertEquals("-".repeat(13) + "ioi", askedIn(16));
+        assertEquals("io".repeat(13), askedIn(13));
+        assertEquals(0, halves.checks(0));
+        assertEquals("ioi", askedIn(3));
+        assertEquals(3, halves.checks(0));
     }
 
     @Test
     void asksAProducerThatStartsInPlaceOfTheSenderAtOnce() {
-        sentTo("Other", join("o"));
         openTransaction(join("s"));
         producers.connectionClosed(named.get("s"));
-        assertEquals("--", askedIn(2));
+        assertEquals("ii", askedIn(2));
 
         join("n");
 
-        assertEquals("nnn", askedIn(3));
+        assertEquals("nin", askedIn(3));
+        assertEquals(2, halves.checks(0));
+    }
+
+    @Test
+    void asksTheOthersIfTheSenderHasLeftTheGroupButKeepsItsConnection() {
+        ProducerGroupsFixture.join(producers, "Another", connect("s"), "s");
+        openTransaction(named.get("s"));
+
+        assertEquals("sii", askedIn(3));
     }
 
     @Test
@@ -187,7 +198,7 @@ class TransactionCheckerTest {
 
         sentTo("Second", join("n"));
 
-        assertEquals("nnn", askedIn(3));
+        assertEquals("nin", askedIn(3));
         assertFalse(isStranger("n"));
     }
 
@@ -277,7 +288,7 @@ class TransactionCheckerTest {
         dispatch();
     }
 
-    /** For each round, the name of the producer that was asked, or a dash. */
+    /** For each round, the names of the producers that were asked, or a dash. */
     private String askedIn(int rounds) {
         var asked = new StringBuilder();
         for (int i = 0; i < rounds; i++) {
@@ -286,6 +297,7 @@ class TransactionCheckerTest {
             asked.append(
                     named.keySet().stream()
                             .filter(it -> named.get(it).questions().poll() != null)
+                            .sorted()
                             .reduce(String::concat)
                             .orElse("-"));
         }

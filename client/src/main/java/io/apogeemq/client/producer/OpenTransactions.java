@@ -126,6 +126,7 @@ final class OpenTransactions implements TransactionMember {
                             MessageId.parse(half.offsetMessageId()).physicalOffset(),
                             result,
                             false,
+                            half.messageId(),
                             half.messageId());
             Duration timeout = connections.requestTimeout();
             Producer.await(
@@ -187,7 +188,8 @@ final class OpenTransactions implements TransactionMember {
                         question.commitLogOffset(),
                         result,
                         true,
-                        half.msgId());
+                        half.msgId(),
+                        question.transactionId());
         confirmed(broker.remoteAddress().toString(), connections.call(broker, request))
                 .whenComplete(
                         (nothing, failure) -> {
@@ -249,7 +251,8 @@ final class OpenTransactions implements TransactionMember {
             long halfPhysicalOffset,
             TransactionState result,
             boolean isAsked,
-            String messageId) {
+            String messageId,
+            String transactionId) {
         return RemotingCommand.request(
                 RequestCode.END_TRANSACTION,
                 new EndTransactionRequestHeader(
@@ -262,7 +265,7 @@ final class OpenTransactions implements TransactionMember {
                                 : EndTransactionRequestHeader.ROLLBACK,
                         isAsked,
                         messageId,
-                        messageId));
+                        transactionId));
     }
 
     private static CompletableFuture<Void> confirmed(

@@ -2,7 +2,9 @@ package io.apogeemq.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import apache.rocketmq.v2.EndTransactionRequest;
 import apache.rocketmq.v2.MessageType;
+import apache.rocketmq.v2.TransactionResolution;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
@@ -83,6 +85,39 @@ class CheckedProducersTest {
                         List.of(body, body, body),
                         List.of(asked(ofSender), asked(ofSender), asked(ofOther)));
             }
+        }
+    }
+
+    /** Not all SDKs say that they answer a check. */
+    @Test
+    void anIdleSdkCommitsAtOnceButRollsNothingBack() throws InterruptedException {
+        cluster.servers.admin(
+                "updateBrokerConfig",
+                "-b",
+                broker.address(),
+                "-k",
+                "transactionCheckInterval",
+                "-v",
+                "1000");
+        Gateway gateway = cluster.gatewayOf(broker);
+        try (Stubs idle = new Stubs(gateway);
+                Stubs sender = new Stubs(gateway)) {
+            Stubs.TelemetryStream questions = join(idle);
+            sender.send(
+                    Stubs.message("Orders", "1", it -> it.setMessageType(MessageType.TRANSACTION)));
+            var question = questions.next().getRecoverOrphanedTransactionCommand();
+            var answer =
+                    EndTransactionRequest.newBuilder()
+                            .setTopic(question.getMessage().getTopic())
+                            .setMessageId(
+                                    question.getMessage().getSystemProperties().getMessageId())
+                            .setTransactionId(question.getTransactionId());
+
+            idle.call()
+                    .endTransaction(answer.setResolution(TransactionResolution.ROLLBACK).build());
+            idle.call().endTransaction(answer.setResolution(TransactionResolution.COMMIT).build());
+
+            cluster.awaitStored("Orders", 1);
         }
     }
 

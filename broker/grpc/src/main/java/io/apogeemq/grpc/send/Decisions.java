@@ -50,7 +50,7 @@ public final class Decisions {
                         },
                         request.getSource() == TransactionSource.SOURCE_SERVER_CHECK,
                         request.getMessageId(),
-                        request.getMessageId());
+                        TransactionId.markOf(request.getTransactionId()) + request.getMessageId());
         return call.forward(
                 topic,
                 Destination.masterOf(id.brokerName(), Code.INVALID_TRANSACTION_ID),

@@ -1,5 +1,7 @@
 package io.apogeemq.grpc.send;
 
+import static io.apogeemq.remoting.protocol.transaction.CheckTransactionStateRequestHeader.COMMIT_ONLY;
+
 import apache.rocketmq.v2.Code;
 import io.apogeemq.grpc.status.Refusal;
 
@@ -8,14 +10,14 @@ import io.apogeemq.grpc.status.Refusal;
  * transaction.
  *
  * <pre>
- * text: physicalOffset-queueOffset-brokerName
+ * text: [commit-only:]physicalOffset-queueOffset-brokerName
  * </pre>
  */
 public record TransactionId(String brokerName, long physicalOffset, long queueOffset) {
 
     /** @throws Refusal if it is no such id */
     static TransactionId parse(String text) {
-        String[] parts = text.split("-", 3);
+        String[] parts = text.substring(markOf(text).length()).split("-", 3);
         try {
             if (parts.length == 3) {
                 return new TransactionId(
@@ -27,6 +29,11 @@ public record TransactionId(String brokerName, long physicalOffset, long queueOf
         throw new Refusal(
                 Code.INVALID_TRANSACTION_ID,
                 Refusal.quoted(text) + " is no transaction id: pass on the one from the send");
+    }
+
+    /** The master's mark on the id of a check, which must come back with the answer; usually empty. */
+    public static String markOf(String id) {
+        return id.startsWith(COMMIT_ONLY) ? COMMIT_ONLY : "";
     }
 
     public String text() {

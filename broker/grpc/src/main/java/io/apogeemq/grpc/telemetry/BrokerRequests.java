@@ -68,6 +68,7 @@ public final class BrokerRequests {
         var id =
                 new TransactionId(
                         half.brokerName(), half.commitLogOffset(), half.tranStateTableOffset());
+        String marked = TransactionId.markOf(half.transactionId()) + id.text();
         message(request)
                 .thenAccept(
                         message ->
@@ -78,8 +79,7 @@ public final class BrokerRequests {
                                                                 RecoverOrphanedTransactionCommand
                                                                         .newBuilder()
                                                                         .setMessage(message)
-                                                                        .setTransactionId(
-                                                                                id.text()))
+                                                                        .setTransactionId(marked))
                                                         .build()));
     }
 

@@ -19,6 +19,8 @@ public record CheckTransactionStateRequestHeader(
         @Wire.Sparse String offsetMsgId,
         @Wire.Name("bname") @Wire.Sparse String brokerName)
         implements BoundHeader {
+    /** Begins the transaction id of a check whose rollback does not count. Clients repeat the id in their answer. */
+    public static final String COMMIT_ONLY = "commit-only:";
 
     public CheckTransactionStateRequestHeader {
         Objects.requireNonNull(topic, "topic");
@@ -26,6 +28,18 @@ public record CheckTransactionStateRequestHeader(
         Objects.requireNonNull(transactionId, "transactionId");
         Objects.requireNonNull(offsetMsgId, "offsetMsgId");
         Objects.requireNonNull(brokerName, "brokerName");
+    }
+
+    /** The same check, with {@link #COMMIT_ONLY}. */
+    public CheckTransactionStateRequestHeader commitOnly() {
+        return new CheckTransactionStateRequestHeader(
+                topic,
+                tranStateTableOffset,
+                commitLogOffset,
+                msgId,
+                COMMIT_ONLY + msgId,
+                offsetMsgId,
+                brokerName);
     }
 
     public static CheckTransactionStateRequestHeader read(HeaderFields in) {
