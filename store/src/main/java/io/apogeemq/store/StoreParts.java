@@ -279,6 +279,7 @@ final class StoreParts {
         this.replicaLog =
                 new ReplicaLog(
                         commitLog,
+                        clock,
                         gate,
                         new ConfirmedFile(files, layout.confirmedFile(), opened.end()),
                         reader::isInItsQueue,

@@ -94,15 +94,17 @@ public final class QueueLocks {
         return held;
     }
 
-    /** Notes locks that an earlier master has granted, whoever held them before. */
-    public void restore(String group, String clientId, Collection<MessageQueue> queues) {
-        byGroup.computeIfPresent(
+    /** Notes locks that an earlier master granted so long ago, whoever held them before. They are charged when renewed. */
+    public void restore(
+            String group, String clientId, Collection<MessageQueue> queues, Duration age) {
+        var lock = new Lock(clientId, clock.nanoTime() - age.toNanos(), Charge.NONE);
+        byGroup.compute(
                 group,
-                (name, locks) -> {
-                    queues.forEach(queue -> release(locks.remove(queue)));
-                    return locks;
+                (name, table) -> {
+                    Map<MessageQueue, Lock> locks = table == null ? new HashMap<>() : table;
+                    queues.forEach(queue -> release(locks.put(queue, lock)));
+                    return locks.isEmpty() ? null : locks;
                 });
-        lock(group, clientId, queues, Account.UNLIMITED);
     }
 
     /** Unlocks the queues that the client holds. */

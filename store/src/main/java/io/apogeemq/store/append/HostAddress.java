@@ -3,6 +3,7 @@ package io.apogeemq.store.append;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * An address and port in the format of a record: 4 or 16 address bytes and an int32 port.
@@ -54,5 +55,9 @@ public final class HostAddress {
     public int copyTo(byte[] target, int position) {
         System.arraycopy(encoded, 0, target, position, encoded.length);
         return position + encoded.length;
+    }
+
+    public boolean isSameAs(HostAddress other) {
+        return Arrays.equals(encoded, other.encoded);
     }
 }

@@ -1,5 +1,6 @@
 package io.apogeemq.store.commitlog;
 
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.io.Crc;
 import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.store.commitlog.RecordScanner.RecordCheck;
@@ -45,6 +46,7 @@ public final class LogFollower {
     private record Suspicion(long physicalOffset, int length, int crc) {}
 
     private final CommitLog log;
+    private final Clock clock;
     private final RecordScanner scanner = new RecordScanner();
     private final RecordScanner others = new RecordScanner(); // of the same batch
     private final TopicNames topics = new TopicNames();
@@ -62,8 +64,17 @@ public final class LogFollower {
     private Suspicion suspicion = new Suspicion(-1, 0, 0);
     private DamagedLog damage; // found in this call; null: none
 
-    public LogFollower(CommitLog log) {
+    private long newestMillis; // store time of the last record in this call; 0: none
+    private volatile long lateMillis;
+
+    public LogFollower(CommitLog log, Clock clock) {
         this.log = log;
+        this.clock = clock;
+    }
+
+    /** How long after its store time the last record arrived, by this clock. Any thread. */
+    public long lateMillis() {
+        return lateMillis;
     }
 
     /**
@@ -99,6 +110,10 @@ public final class LogFollower {
                 fillerBytes = 0;
             }
         } while (input.hasRemaining());
+        if (newestMillis != 0) {
+            lateMillis = clock.millis() - newestMillis;
+            newestMillis = 0;
+        }
         return log.writtenOffset();
     }
 
@@ -353,6 +368,7 @@ public final class LogFollower {
     /** Does for the record in the scanner what an append does. Hot. */
     private void number(long physicalOffset) {
         String topic = topics.of(scanner.topicArray(), scanner.topicBytes());
+        newestMillis = scanner.storeTimestamp();
         lightQueues.found = false;
         keys.read(topic, scanner.propertiesArray(), 0, scanner.propertiesBytes(), lightQueues);
         log.numbering().received(scanner, topic);

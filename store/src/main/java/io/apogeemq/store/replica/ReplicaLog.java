@@ -1,5 +1,6 @@
 package io.apogeemq.store.replica;
 
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.store.append.WriteGate;
@@ -38,6 +39,7 @@ public final class ReplicaLog {
     /** @param onWritten called when the end of the log has moved */
     public ReplicaLog(
             CommitLog commitLog,
+            Clock clock,
             WriteGate gate,
             ConfirmedFile confirmed,
             Predicate<RecordScanner> isInItsQueue,
@@ -49,7 +51,7 @@ public final class ReplicaLog {
         this.commitLog = commitLog;
         this.gate = gate;
         this.onWritten = onWritten;
-        this.follower = new LogFollower(commitLog);
+        this.follower = new LogFollower(commitLog, clock);
     }
 
     // ---- master
@@ -126,6 +128,11 @@ public final class ReplicaLog {
             }
             onWritten.run();
         }
+    }
+
+    /** The most that this clock can be ahead of the last master's; 0 if no record has come since the store was opened. */
+    public long clockLeadMillis() {
+        return Math.max(0, follower.lateMillis());
     }
 
     /** Drops an incomplete record; returns the offset from which to fetch the log again. */

@@ -19,6 +19,7 @@ import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.HostAddress;
 import io.apogeemq.store.read.TimeBoundary;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * Each grant, renewal and release is a record with the body of the request. A grant is acknowledged
  * like a message, so every broker that can be elected has it, and a replaced master grants nothing.
  *
- * <p>Clients give up a lock after half of its lease, so the clocks of brokers may differ by 30 s.
+ * <p>A restored lock lasts for the rest of its lease. A former slave allows for a clock that is ahead of its master's.
+ * After a start that is not known, but clients give up a lock after half of its lease, so clocks may differ by 30 s.
  *
  * <p>Threads: safe for any thread.
  */
@@ -66,7 +68,7 @@ public final class LockJournal implements LockKeeper {
 
     private void restore() {
         try {
-            long since = store.now() - QueueLocks.LEASE_TIME.toMillis();
+            long since = store.now() - QueueLocks.LEASE_TIME.toMillis() - clockLeadMillis();
             store.readToEnd(
                     TOPIC,
                     0,
@@ -87,8 +89,20 @@ public final class LockJournal implements LockKeeper {
         if (record.properties().has(RELEASED)) {
             locks.unlock(change.consumerGroup(), change.clientId(), change.mqSet());
         } else {
-            locks.restore(change.consumerGroup(), change.clientId(), change.mqSet());
+            locks.restore(change.consumerGroup(), change.clientId(), change.mqSet(), ageOf(record));
         }
+    }
+
+    /** In doubt it is less. */
+    private Duration ageOf(MessageExt record) {
+        long age = store.ageMillis(record.physicalOffset(), record.storeTimestamp());
+        boolean isOwn = HostAddress.of(record.storeHost()).isSameAs(host);
+        return Duration.ofMillis(isOwn ? age : Math.max(0, age - clockLeadMillis()));
+    }
+
+    /** Limited, since a slave that has copied an old log seems far ahead too. */
+    private long clockLeadMillis() {
+        return Math.min(store.replicaLog().clockLeadMillis(), QueueLocks.LEASE_TIME.toMillis());
     }
 
     @Override
