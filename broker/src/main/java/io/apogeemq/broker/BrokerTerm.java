@@ -255,7 +255,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var transactions = new TransactionFeature(core, delays);
             this.flow = new FlowFeature(core);
             var waiting = delays.timers().map(it -> new Needs(transactions.open(), it::count));
-            new SendFeature(core, () -> config.send(), flow, waiting);
+            var sends = new SendFeature(core, () -> config.send(), flow, waiting);
+            relaying.ifPresent(it -> it.beforePassing(sends::noteRelayed));
             var broadcasts = new BroadcastFeature(core);
             new RetryFeature(core, delays, broadcasts);
             var subscriptions = new SubscriptionFeature(core);
@@ -274,8 +275,8 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var copyJobs = new CopyJobFeature(core, delays, pops, letters);
             new LongRetentions(core, archive, new RetentionFeature(core, copyJobs).retentions());
             new GrowthFeature(core, delays);
-            new QueryFeature(host, state, this::masterAtThisSite);
-            new LookupFeature(core, delays, transactions, pops, letters);
+            var lookup = new LookupFeature(core, delays, transactions, pops, letters);
+            new QueryFeature(host, state, this::masterAtThisSite, lookup::delayed);
             var otherSite = new Rejoining(host, site);
             follower =
                     new FollowerFeature(

@@ -95,13 +95,13 @@ class SharedNamesTest {
         b.allowReplies();
         a.connect("c");
         b.request("c", "1", "question");
-        assertEquals(SYSTEM_ERROR, b.reply(REPLY_TOPIC, "c", "1", "too early"));
+        assertEquals(SUCCESS, b.reply(REPLY_TOPIC, "c", "1", "early"));
 
         b.connect("c");
         assertEquals(SUCCESS, b.reply(REPLY_TOPIC, "c", "1", "answer"));
 
         assertEquals(List.of(), a.replies);
-        assertEquals(List.of("answer"), b.replies);
+        assertEquals(List.of("early", "answer"), b.replies);
     }
 
     @Test

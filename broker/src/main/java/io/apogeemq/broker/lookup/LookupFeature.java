@@ -11,11 +11,16 @@ import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.lookup.stored.ViewMessageProcessor;
 import io.apogeemq.broker.pop.PopFeature;
+import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.transaction.TransactionFeature;
+import io.apogeemq.store.query.KeyQuery;
+import java.util.List;
 
 /** Finds messages that wait, and tells the state and the history of any message. */
 public final class LookupFeature {
+    private final DelayedMatches delayed;
+
     public LookupFeature(
             Core core,
             DelayFeature delays,
@@ -24,6 +29,7 @@ public final class LookupFeature {
             LetterTable letters) {
         FeatureHost host = core.host();
         var copies = new Copies(host.store());
+        delayed = new DelayedMatches(host, copies, delays);
         var finder = new FindProcessor(core, copies);
         var states =
                 new MessageStates(
@@ -51,5 +57,10 @@ public final class LookupFeature {
                 ViewMessageProcessor.PERMISSION,
                 ADMIN,
                 ANY_ROLE);
+    }
+
+    /** The delayed messages that still wait, as they would be in their topic; may wait for the disk. */
+    public List<SourceRecord> delayed(KeyQuery query) {
+        return delayed.find(query);
     }
 }

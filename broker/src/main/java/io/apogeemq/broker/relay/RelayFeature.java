@@ -54,6 +54,7 @@ public final class RelayFeature {
     private final Map<Integer, RequestProcessor> handlers =
             new HashMap<>(); // complete at the start
     private final Map<Integer, RequestProcessor> wrapped = new HashMap<>(); // the same
+    private RequestProcessor observer = (request, reply) -> {}; // set before the start
     private volatile long startNanos;
     private volatile boolean isSettled;
     private volatile boolean hasEnded;
@@ -67,6 +68,11 @@ public final class RelayFeature {
         host.wrapHandlers(this::around);
         host.onDisconnect(relay.uses()::forget);
         host.onDisconnect(relay::disconnected);
+    }
+
+    /** Declares who sees each request before it is relayed. It must not answer. */
+    public void beforePassing(RequestProcessor observer) {
+        this.observer = observer;
     }
 
     /** Call when the handlers work, before the ports serve them. */
@@ -111,6 +117,7 @@ public final class RelayFeature {
             throws Exception {
         boolean needsRelay = !takesRequests() || relay.isBusyWith(reply.connection());
         if (needsRelay && canBePassed(request, reply)) {
+            observer.process(request, reply);
             relay.pass(request, reply);
         } else if (takesRequests()) {
             handler.process(request, reply);

@@ -62,8 +62,7 @@ final class ReplyDelivery {
             Runnable onConfirmed) {
         Addressee to = requesters.addressee(requester, correlationId, replier.rights());
         CompletableFuture<Optional<Response>> answer =
-                connection(to, requesters.of(to))
-                        .or(() -> connection(to, requesters.sendersOf(to, correlationId)))
+                connectionHere(to, correlationId)
                         .map(it -> call(it, push, body))
                         .orElseGet(() -> callElsewhere(to, correlationId, push, body, replier));
         Runnable ifAbsent =
@@ -87,20 +86,34 @@ final class ReplyDelivery {
                         fields.requireString(isForSender ? SENDER : REQUESTER),
                         fields.stringOr(REPLIER, ""),
                         Optional.ofNullable(fields.stringOrNull(ASKED_BY)).map(List::of));
-        List<Connection> found =
+        String correlationId = fields.stringOr(CORRELATION_ID, "");
+        var push = PushReplyMessageRequestHeader.read(fields);
+        Optional<Connection> here =
                 isForSender
-                        ? requesters.sendersOf(to, fields.stringOr(CORRELATION_ID, ""))
-                        : requesters.of(to);
+                        ? connection(to, requesters.sendersOf(to, correlationId))
+                        : connectionHere(to, correlationId);
+        Optional<Addressee> relayed =
+                isForSender
+                        ? requesters.relayedFor(to.clientId(), correlationId)
+                        : Optional.empty();
         CompletableFuture<Optional<Response>> answer =
-                connection(to, found)
-                        .map(
-                                it ->
-                                        call(
-                                                it,
-                                                PushReplyMessageRequestHeader.read(fields),
-                                                request.bodyBytes()))
+                here.map(it -> call(it, push, request.bodyBytes()))
+                        .or(
+                                () ->
+                                        relayed.map(
+                                                it ->
+                                                        callMembers(
+                                                                it,
+                                                                correlationId,
+                                                                push,
+                                                                request.bodyBytes())))
                         .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
         settle(answer, to, master, master::succeed, () -> RemoteProducers.answerAbsent(master));
+    }
+
+    private Optional<Connection> connectionHere(Addressee to, String correlationId) {
+        return connection(to, requesters.of(to))
+                .or(() -> connection(to, requesters.sendersOf(to, correlationId)));
     }
 
     private Optional<Connection> connection(Addressee to, List<Connection> found) {
@@ -140,7 +153,7 @@ final class ReplyDelivery {
             PushReplyMessageRequestHeader push,
             byte[] body,
             Reply replier) {
-        var ofMembers = callMembers(to, push, body);
+        var ofMembers = callMembers(to, correlationId, push, body);
         Account payer = replier.account();
         long bytes = body.length + 2L * push.properties().length();
         if (to.askedBy().isPresent() || !payer.tryTake(Holding.WAITING_SENDS, bytes)) {
@@ -179,7 +192,7 @@ final class ReplyDelivery {
 
     /** If several users may have asked, each member could choose another one. */
     private CompletableFuture<Optional<Response>> callMembers(
-            Addressee to, CommandHeader push, byte[] body) {
+            Addressee to, String correlationId, CommandHeader push, byte[] body) {
         if (to.askedBy().filter(it -> it.size() != 1).isPresent()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -187,6 +200,7 @@ final class ReplyDelivery {
                 out -> {
                     push.write(out);
                     out.put(REQUESTER, to.clientId());
+                    out.putUnlessEmpty(CORRELATION_ID, correlationId);
                     out.putUnlessEmpty(REPLIER, to.replier());
                     to.askedBy().ifPresent(it -> out.put(ASKED_BY, it.get(0)));
                 };

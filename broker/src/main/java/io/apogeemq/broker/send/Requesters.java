@@ -1,10 +1,14 @@
 package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.group.ProducerGroups;
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.ClientQuirk;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.Forwarded;
+import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
 import java.util.HashMap;
@@ -19,8 +23,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Finds the client that waits for a reply. Any user can connect with any client id, so the broker notes which user
- * has sent each request. If the request went to another broker, only the client id is known. For a client that
- * {@link ClientQuirk#REQUESTS_BEFORE_HEARTBEAT may be unknown}, the note also has the connection.
+ * has sent each request. If the request went to another broker, only the client id is known. A client may send a
+ * request up to 30 seconds before its heartbeat, so the note also has the connection.
  *
  * <p>Threads: safe for any thread. The notes of a user are guarded by themselves, so requests of different users share no lock.
  */
@@ -28,10 +32,17 @@ final class Requesters {
     /** About 4 MiB. The users share them equally, so none can push out all notes of another. */
     private static final int MAX_NOTES = 32_768;
 
+    /** Only the master refuses a longer name. */
+    private static final int MAX_TOPIC_CHARS = 255;
+
     private final ProducerGroups producers;
 
-    /** @param origin emptied when the connection closes, so that no note keeps it in memory; null if not needed */
+    /** @param origin emptied when the connection closes, so that no note keeps it in memory; null if a server has forwarded the request */
     private record Note(String topic, AtomicReference<Origin> origin) {
+        boolean hasLostConnection() {
+            return origin != null && origin.get() == null;
+        }
+
         Origin originOrNull() {
             return origin == null ? null : origin.get();
         }
@@ -52,21 +63,54 @@ final class Requesters {
         this.producers = producers;
     }
 
-    /** Notes a request, unless that would tell nothing, or its sender only passes on the request of another client. */
+    /** Notes a request, unless its sender only passes on the request of another client. */
     void noteIfRequest(Send send) {
         if (!send.properties.namesRequester()
                 || send.isBatch()
                 || !isRequest(send.request.code(), send.topic.topicName())) {
             return;
         }
-        String clientId = send.properties.requester();
-        String correlationId = send.properties.correlationId();
-        String user = send.reply.rights().user();
-        boolean mayBeUnknown =
-                ClientQuirk.REQUESTS_BEFORE_HEARTBEAT.appliesTo(send.request.language());
-        if ((mayBeUnknown || !user.isEmpty()) && !passesOn(clientId, correlationId, send.reply)) {
-            var note = new Note(send.topic.topicName(), mayBeUnknown ? originOf(send.reply) : null);
-            note(user, key(clientId, correlationId), note);
+        boolean isForwarded = send.request.fields().has(Forwarded.ADDRESS);
+        note(
+                send.topic.topicName(),
+                send.properties.requester(),
+                send.properties.correlationId(),
+                send.reply,
+                isForwarded);
+    }
+
+    /** The same for what this broker relays. Only it has the sender's connection. */
+    void noteRelayed(RemotingCommand request, Reply sender) {
+        int code = request.code();
+        if (code != RequestCode.SEND_MESSAGE && code != RequestCode.SEND_MESSAGE_V2) {
+            return;
+        }
+        String encoded =
+                request.fields().stringOr(SendMessageRequestHeader.propertiesField(code), "");
+        if (!encoded.contains(PropertyKeys.REPLY_TO_CLIENT)) {
+            return;
+        }
+        String topic = request.fields().stringOr(SendMessageRequestHeader.topicField(code), "");
+        if (topic.length() <= MAX_TOPIC_CHARS && isRequest(code, topic)) {
+            var properties = MessageProperties.parse(encoded);
+            note(
+                    topic,
+                    properties.getOr(PropertyKeys.REPLY_TO_CLIENT, ""),
+                    properties.getOr(PropertyKeys.CORRELATION_ID, ""),
+                    sender,
+                    false);
+        }
+    }
+
+    private void note(
+            String topic,
+            String clientId,
+            String correlationId,
+            Reply sender,
+            boolean isForwarded) {
+        if (!passesOn(clientId, correlationId, sender)) {
+            var note = new Note(topic, isForwarded ? null : originOf(sender));
+            keep(sender.rights().user(), key(clientId, correlationId), note);
         }
     }
 
@@ -110,7 +154,7 @@ final class Requesters {
         return noteByUser.values().stream().anyMatch(it -> rights.mayUse(it.topic, Rights.SUB));
     }
 
-    private void note(String user, long key, Note note) {
+    private void keep(String user, long key, Note note) {
         if (!notes.containsKey(user)) {
             notes.putIfAbsent(user, new LinkedHashMap<>());
             notes.values().forEach(this::trim);
@@ -118,7 +162,7 @@ final class Requesters {
         Map<Long, Note> ofUser = notes.get(user);
         synchronized (ofUser) {
             // A second sender only passes the request on, unless the first has lost its connection.
-            ofUser.merge(key, note, (first, next) -> first.originOrNull() == null ? next : first);
+            ofUser.merge(key, note, (first, next) -> first.hasLostConnection() ? next : first);
             trim(ofUser);
         }
     }
@@ -181,6 +225,16 @@ final class Requesters {
                 .filter(it -> it != null && !it.rights.isRevoked())
                 .map(Origin::connection)
                 .toList();
+    }
+
+    /** Whom the other members should look for, if one of them may have relayed this very request. */
+    Optional<Addressee> relayedFor(String clientId, String correlationId) {
+        Map<String, Note> noteByUser = notesOf(clientId, correlationId);
+        if (noteByUser.size() != 1 || noteByUser.values().iterator().next().origin != null) {
+            return Optional.empty();
+        }
+        var askedBy = Optional.of(List.copyOf(noteByUser.keySet())).filter(it -> !it.contains(""));
+        return Optional.of(new Addressee(clientId, "", askedBy));
     }
 
     private Map<String, Note> notesOf(String clientId, String correlationId) {

@@ -20,6 +20,8 @@ import io.apogeemq.broker.send.dedup.NamedCopies;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.common.message.UniqueKeys;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.server.Reply;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Optional;
@@ -34,11 +36,13 @@ public final class SendFeature {
     /** What a master's sends need of features that build on this package. */
     public record Needs(OpenTransactions transactions, LongToIntFunction timers) {}
 
+    private final Requesters requesters;
+
     /** @param needs empty on a slave */
     public SendFeature(
             Core core, Supplier<SendConfig> config, FlowFeature flow, Optional<Needs> needs) {
         FeatureHost host = core.host();
-        var requesters = new Requesters(core.groups().producers());
+        requesters = new Requesters(core.groups().producers());
         host.onDisconnect(requesters::connectionClosed);
         var deduplicator = needs.map(it -> newDeduplicator(core, it));
         var sends = needs.map(it -> newSends(core, config, it, requesters, deduplicator.get()));
@@ -69,6 +73,11 @@ public final class SendFeature {
         host.serve(SEND_REPLY_MESSAGE, replies, replying, IO, MASTER);
         host.serve(SEND_REPLY_MESSAGE_V2, replies, replying, IO, MASTER);
         host.serve(PASS_REPLY, delivery::deliverForMaster, Permission.SERVER, IO, ANY_ROLE);
+    }
+
+    /** Sees a request that goes to the master, since a reply may come back for its sender. */
+    public void noteRelayed(RemotingCommand request, Reply sender) {
+        requesters.noteRelayed(request, sender);
     }
 
     private static SendProcessor newSends(

@@ -470,7 +470,8 @@ public final class Messages {
             String words) {
         String what = "the search for the " + words + in(header.topic());
         try {
-            return RecordDecoder.decodeAll(calls.ask(what, address, code, header).body());
+            var sent = code == RequestCode.QUERY_MESSAGE ? header.asStored() : header;
+            return RecordDecoder.decodeAll(calls.ask(what, address, code, sent).body());
         } catch (BrokerRefusedException e) {
             if (e.code() == ResponseCode.QUERY_NOT_FOUND) {
                 throw new NotFoundException(

@@ -14,11 +14,14 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.RequestProcessor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A producer with an old route sends its messages and its heartbeats only to a former master. */
 class ProducersAtSlavesTest {
@@ -51,6 +54,26 @@ class ProducersAtSlavesTest {
                     cluster.send(master, 1);
                     assertEquals(ResponseCode.SUCCESS, reply(cluster, master, "producer").code());
                     assertEquals(List.of("to producer", "to producer"), replies);
+                });
+    }
+
+    @Test
+    void aReplyReachesARequesterWithoutAHeartbeat() {
+        play(
+                (cluster, master) -> {
+                    for (BrokerHost broker : cluster.brokers) {
+                        var properties =
+                                MessageProperties.builder()
+                                        .put(PropertyKeys.REPLY_TO_CLIENT, broker.ip());
+                        var request = Producers.request(0, 0, properties, "C100000");
+                        assertTrue(
+                                cluster.call(cluster.newClient(answers), broker.address(), request)
+                                        .isPresent());
+
+                        RemotingCommand answer = reply(cluster, master, broker.ip());
+                        assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+                    }
+                    assertEquals(3, replies.size());
                 });
     }
 
@@ -104,6 +127,34 @@ class ProducersAtSlavesTest {
 
                     cluster.awaitMessages(master, 1);
                     assertEquals(List.of(), wronglyAsked);
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 2", "2, 0", "0, 1"})
+    void anIdleInstanceAtAnyMemberIsAskedAtOnceAndRollsNothingBack(int ofSender, int ofIdle) {
+        play(
+                (cluster, master) -> {
+                    List<Integer> questions = new ArrayList<>();
+                    RequestProcessor rollingBack =
+                            (request, reply) -> {
+                                questions.add(request.code());
+                                Producers.answerCheck(request, reply);
+                            };
+                    connect(
+                            cluster,
+                            cluster.brokers.get(ofIdle),
+                            ProcessorTable.builder()
+                                    .on(RequestCode.CHECK_TRANSACTION_STATE, rollingBack)
+                                    .build());
+                    cluster.pass(1);
+                    BrokerHost broker = cluster.brokers.get(ofSender);
+                    Caller sender = connect(cluster, broker);
+                    sendHalf(cluster, sender, broker, "R100000");
+                    sender.close();
+
+                    cluster.pass(8);
+                    assertTrue(questions.size() > 3, "questions: " + questions.size());
                 });
     }
 

@@ -15,8 +15,7 @@ import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.ForeignRequests;
-import io.apogeemq.remoting.command.LanguageCode;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -29,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A reply finds a producer in Go that has sent no heartbeat yet. */
+/** A reply finds a producer that has sent no heartbeat yet. */
 @Live
 class EarlyRequestTest {
     private static final String REPLY_TOPIC = "DefaultCluster_REPLY_TOPIC";
@@ -93,9 +92,11 @@ class EarlyRequestTest {
                 out -> {
                     Map.of("a", "shop", "b", topic, "c", "TBW102", "d", "1").forEach(out::put);
                     List.of("e", "f", "g", "h").forEach(name -> out.put(name, 0));
-                    out.put("i", "REPLY_TO_CLIENT\1go@1\2CORRELATION_ID\1" + correlationId + "\2");
+                    out.put(
+                            "i",
+                            "REPLY_TO_CLIENT\1shop@1\2CORRELATION_ID\1" + correlationId + "\2");
                 };
-        var request = ForeignRequests.from(LanguageCode.GO, code, header, new byte[1]);
+        var request = RemotingCommand.request(code, header, new byte[1]);
         return from.call(to.address(), request, PATIENCE)
                 .thenApply(Response::take)
                 .join()

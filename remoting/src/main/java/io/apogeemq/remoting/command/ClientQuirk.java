@@ -29,9 +29,6 @@ public enum ClientQuirk {
      */
     WAITS_FOR_CUT_OFF_PULL(LanguageCode.GO),
 
-    /** It sends a request up to 30 seconds before its heartbeat, so the reply may take the request's connection. */
-    REQUESTS_BEFORE_HEARTBEAT(LanguageCode.GO),
-
     // The remoting client for C++, which the remoting clients for Python contain.
 
     /**

@@ -21,14 +21,18 @@ import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
 import io.apogeemq.store.read.ArchivedQueues.Matches;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * QUERY_MESSAGE (12): the latest messages with a key or unique key, in log order. Source: wire
- * spec, "QUERY_MESSAGE".
+ * QUERY_MESSAGE (12): the latest messages with a key or unique key, in log order. Delayed ones count while
+ * they wait. Source: wire spec, "QUERY_MESSAGE".
  *
  * <p>Threads: the admin executor.
  */
@@ -49,14 +53,22 @@ public final class QueryMessageProcessor {
     /** Clients accept frames of 16 MiB by default. */
     private static final int MAX_BYTES = 8 << 20;
 
+    /** Covers any two time zones. A search of a whole archive would take too long. */
+    private static final long ARCHIVE_MARGIN_MILLIS = Duration.ofHours(27).toMillis();
+
     private static final String TAG = "T";
 
     private final MessageStore store;
     private final StateJournal journal;
     private final Supplier<HostAddress> presentHost;
+    private final Function<KeyQuery, List<SourceRecord>> delayed;
 
     public QueryMessageProcessor(
-            MessageStore store, StateJournal journal, Supplier<HostAddress> presentHost) {
+            MessageStore store,
+            StateJournal journal,
+            Supplier<HostAddress> presentHost,
+            Function<KeyQuery, List<SourceRecord>> delayed) {
+        this.delayed = delayed;
         this.presentHost = presentHost;
         this.journal = requireNonNull(journal, "journal");
         this.store = requireNonNull(store, "store");
@@ -82,7 +94,20 @@ public final class QueryMessageProcessor {
                     "maxNum '" + header.maxNum() + "' must be above zero");
             return;
         }
-        Optional<QueryResult> found = store.query(queryOf(header, max, MAX_BYTES));
+        boolean isExact = QueryMessageRequestHeader.wantsStored(request.fields());
+        // Apache's clients begin at the time in the id, which is by the sender's clock and zone.
+        boolean isGuess =
+                !isExact
+                        && header.uniqueKeyQuery()
+                        && header.beginTimestamp() > 0
+                        && header.endTimestamp() == Long.MAX_VALUE;
+        KeyQuery inLog = queryOf(isGuess ? header.since(0) : header, max, MAX_BYTES);
+        var inArchive =
+                isGuess ? header.since(header.beginTimestamp() - ARCHIVE_MARGIN_MILLIS) : header;
+
+        // These come first, so that one that is delivered meanwhile is not missed.
+        List<SourceRecord> waiting = isExact ? List.of() : delayed.apply(inLog);
+        Optional<QueryResult> found = store.query(inLog);
         if (found.isEmpty()) {
             reply.fail(
                     ResponseCode.QUERY_NOT_FOUND,
@@ -90,12 +115,34 @@ public final class QueryMessageProcessor {
             return;
         }
         try (QueryResult result = found.get()) {
-            int bytes = result.records().stream().mapToInt(MappedSlice::length).sum();
-            Matches older = beyondLog(store, header, max, result.records().size(), bytes);
+            List<SourceRecord> newest = newest(waiting, result, max);
+            int bytes = newest.stream().mapToInt(SourceRecord::recordBytes).sum();
+            Matches older = beyondLog(store, inArchive, max, newest.size(), bytes);
             journal.catchUpFor(reply.rights());
             reply.rights().requireReading(header.topic());
-            reply.send(answer(header, older, result, reply.rights(), request.mayBeOurs()));
+            reply.send(answer(header, older, newest, result, reply.rights(), request.mayBeOurs()));
         }
+    }
+
+    /** As many of both as fit into an answer, in log order. */
+    private static List<SourceRecord> newest(
+            List<SourceRecord> waiting, QueryResult inTopic, int max) {
+        List<SourceRecord> all = new ArrayList<>(waiting);
+        for (MappedSlice slice : inTopic.records()) {
+            SourceRecord record = SourceRecord.of(slice);
+            all.removeIf(
+                    it ->
+                            record.isCopy()
+                                    && record.sourceOffset() == it.physicalOffset()
+                                    && waiting.contains(it));
+            all.add(record);
+        }
+        all.sort(Comparator.comparingLong(SourceRecord::physicalOffset));
+        long bytes = all.stream().mapToLong(SourceRecord::recordBytes).sum();
+        while (all.size() > max || (all.size() > 1 && bytes > MAX_BYTES)) {
+            bytes -= all.remove(0).recordBytes();
+        }
+        return all;
     }
 
     /**
@@ -133,8 +180,8 @@ public final class QueryMessageProcessor {
                 asked.endTimestamp());
     }
 
-    private static boolean isVisible(MappedSlice record, Rights rights) {
-        return PopRetries.poppedTopic(SourceRecord.of(record))
+    private static boolean isVisible(SourceRecord record, Rights rights) {
+        return PopRetries.poppedTopic(record)
                 .map(popped -> rights.mayUse(popped, List.of(Action.SUB, Action.GET)))
                 .orElse(true);
     }
@@ -150,11 +197,12 @@ public final class QueryMessageProcessor {
     private RemotingCommand answer(
             QueryMessageRequestHeader asked,
             Matches older,
+            List<SourceRecord> newest,
             QueryResult result,
             Rights rights,
             boolean isOurs) {
-        List<MappedSlice> records =
-                Stream.concat(older.records().stream(), result.records().stream())
+        List<SourceRecord> records =
+                Stream.concat(older.records().stream().map(SourceRecord::of), newest.stream())
                         .filter(it -> isVisible(it, rights))
                         .toList();
         QueryMessageResponseHeader header =
@@ -171,13 +219,9 @@ public final class QueryMessageProcessor {
                             + limitOf(store, asked.topic()),
                     header);
         }
-        byte[] body = new byte[records.stream().mapToInt(MappedSlice::length).sum()];
-        int at = 0;
-        for (MappedSlice record : records) {
-            ByteBuffer bytes = record.buffer();
-            bytes.get(0, body, at, record.length());
-            at += record.length();
-        }
+        byte[] body = new byte[records.stream().mapToInt(SourceRecord::recordBytes).sum()];
+        ByteBuffer out = ByteBuffer.wrap(body);
+        records.forEach(it -> out.put(it.encoded()));
         return RemotingCommand.response(
                 ResponseCode.SUCCESS,
                 older.problem().isEmpty() ? null : older.problem(),

@@ -13,8 +13,10 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.protocol.query.QueryMessageRequestHeader;
+import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Answers to QUERY_MESSAGE. */
 @Live
@@ -63,6 +67,63 @@ class QueryMessageTest {
         awaitFound("k");
 
         assertEquals(List.of("two"), bodies(query("ID2", 0, true)));
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @ValueSource(
+            strings = {"DELAY\00117", "TIMER_DELAY_SEC\0013600", "TIMER_DELAY_MS\001250000000"})
+    void findsADelayedMessageOnceWhileItWaitsAndAfterwards(String delay) {
+        send("ID1", "k", "plain");
+        send("ID2", "k\2" + delay, "delayed");
+        broker.awaitDispatched();
+
+        assertEquals(List.of("plain", "delayed"), bodies(query("k", 32, false)));
+        assertEquals(List.of("delayed"), bodies(query("k", 1, false)));
+        MessageExt waiting = query("ID2", 1, true).messages().get(0);
+        assertEquals("T", waiting.topic());
+        assertEquals(0, waiting.queueId());
+        assertEquals(1, waiting.queueOffset(), "no group has passed it");
+
+        broker.restartAfter(Duration.ofHours(70));
+        broker.awaitVisible("T", 0, 2);
+        broker.awaitDispatched();
+        assertEquals(List.of("delayed"), bodies(query("ID2", 1, true)));
+    }
+
+    @Test
+    void findsNothingThatWillNotComeToTheTopic() {
+        String timer = "KEYS\1k\2TIMER_DELAY_SEC\0013600\2UNIQ_KEY\1";
+        broker.send("T", 0, timer + "ofDeletedTopic");
+        broker.call(RequestCode.DELETE_TOPIC_IN_BROKER, out -> out.put("topic", "T"));
+        broker.createTopic("T", 1, 6);
+        broker.createTopic("Other", 1, 6);
+        broker.send("Other", 0, timer + "ofOtherTopic");
+        send("half", "k\2TRAN_MSG\1true\2PGROUP\1PG", "half");
+        String handle = broker.send("T", 0, timer + "recalled").fields().get("recallHandle");
+        broker.call(RequestCode.RECALL_MESSAGE, new RecallMessageRequestHeader("PG", "T", handle));
+        send("waits", "k\2DELAY\00118", "waits");
+        broker.awaitDispatched();
+
+        assertEquals(List.of("waits"), bodies(query("k", 32, false)));
+        assertEquals(List.of(), bodies(query("recalled", 32, false)));
+        assertEquals(List.of(), bodies(query("recalled", 32, true)));
+    }
+
+    /** The clients of 4.9 begin their search at the time in the id. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 8 * 60, 20 * 24 * 60, -60})
+    void findsAnIdWhateverTheClockOfItsSenderSaid(int minutesAhead) {
+        long begin = System.currentTimeMillis() + Duration.ofMinutes(minutesAhead).toMillis();
+        send("plain", "k", "plain");
+        send("delayed", "k\2DELAY\00118", "delayed");
+        broker.awaitDispatched();
+
+        for (String id : List.of("plain", "delayed")) {
+            var open = new QueryMessageRequestHeader("T", id, 32, begin, Long.MAX_VALUE, true, "");
+            var range = new QueryMessageRequestHeader("T", id, 32, begin, begin + 1, true, "");
+            assertEquals(List.of(id), bodies(broker.call(RequestCode.QUERY_MESSAGE, open)));
+            assertEquals(List.of(), bodies(broker.call(RequestCode.QUERY_MESSAGE, range)));
+        }
     }
 
     @Test
