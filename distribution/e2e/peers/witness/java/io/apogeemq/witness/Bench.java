@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPullConsumer;
@@ -191,8 +192,15 @@ final class Bench {
 
     TransactionMQProducer transactionProducer(TransactionListener listener)
             throws MQClientException {
+        return transactionProducer(listener, it -> {});
+    }
+
+    TransactionMQProducer transactionProducer(
+            TransactionListener listener, Consumer<ClientConfig> settings)
+            throws MQClientException {
         TransactionMQProducer producer = new TransactionMQProducer(name("producers"), user.hook());
         configure(producer);
+        settings.accept(producer);
         producer.setSendMsgTimeout(SEND_TIMEOUT_MILLIS);
         producer.setTransactionListener(listener);
         producer.start();

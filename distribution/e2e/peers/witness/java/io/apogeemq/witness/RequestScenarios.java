@@ -33,6 +33,23 @@ final class RequestScenarios {
         return ask(producer, topic);
     }
 
+    /** Asks again when it is told that the broker has restarted, long before its next heartbeat. */
+    static String callAfterRestart(Bench bench) throws Exception {
+        String topic = bench.newTopic(QUEUES);
+        DefaultMQProducer requester =
+                bench.transactionProducer(
+                        null,
+                        it -> {
+                            it.setInstanceName(bench.ownInstance());
+                            it.setHeartbeatBrokerInterval(Integer.MAX_VALUE);
+                        });
+        answer(bench, bench.producer(), topic);
+        ask(requester, topic);
+        bench.note("started");
+        bench.nextLine();
+        return ask(requester, topic);
+    }
+
     /** Sends requests to the topic that is said. */
     static String ask(Bench bench) throws Exception {
         return ask(bench.producer(), bench.nextLine());

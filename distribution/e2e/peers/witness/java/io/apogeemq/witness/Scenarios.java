@@ -55,7 +55,10 @@ final class Scenarios {
         BY_NAME.put("sql-changed", SqlScenarios::changed);
         BY_NAME.put("query-key", QueryScenarios::byKey);
         BY_NAME.put("query-id", QueryScenarios::byId);
+        BY_NAME.put("query-delayed", QueryScenarios::delayed);
+        BY_NAME.put("query-clock", QueryScenarios::fromWrongClock);
         BY_NAME.put("request-reply", RequestScenarios::call);
+        BY_NAME.put("request-restart", RequestScenarios::callAfterRestart);
         BY_NAME.put("request", RequestScenarios::ask);
         BY_NAME.put("reply", RequestScenarios::answer);
         BY_NAME.put("trace", TraceScenarios::write);
@@ -63,6 +66,8 @@ final class Scenarios {
         BY_NAME.put("read-trace", TraceScenarios::read);
         BY_NAME.put("transactions", TransactionScenarios::transactions);
         BY_NAME.put("transactions-endure", TransactionScenarios::endure);
+        BY_NAME.put("checks-shared", CheckScenarios::sharedGroup);
+        BY_NAME.put("checks-rolling", CheckScenarios::rollingDeployment);
         BY_NAME.put("refused", AccessScenarios::refused);
         BY_NAME.put("give-up-in-namespace", AccessScenarios::giveUpInNamespace);
         BY_NAME.put("beside-refused", AccessScenarios::besideRefused);
