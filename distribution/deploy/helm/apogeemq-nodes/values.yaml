@@ -30,7 +30,11 @@ storage:
 # No two pods on one machine. false is for trying it out.
 spreadOverNodes: true
 # preferred spreads the pods over the zones that have room. required needs three zones. Or none.
+# From Kubernetes 1.35, the first two also tell each pod its zone, so that the copies of a message are in different zones.
 spreadOverZones: preferred
+# For racks, or an older Kubernetes: the machines' label that names their zone, such as topology.kubernetes.io/zone.
+# An init container reads it. That adds a ClusterRole, and a service account unless you name one.
+zoneFromNodeLabel: ""
 nodeSelector: {}
 tolerations: []
 

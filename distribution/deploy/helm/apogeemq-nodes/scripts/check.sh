@@ -14,7 +14,8 @@ export APOGEE_CONTEXT=/tmp/context.conf
 printf '%s\n' "$CONTEXT" >"$APOGEE_CONTEXT"
 ln -sf /etc/apogeemq-tls /tmp/tls
 
-if ! status=$(mqadmin addNode --status --output json 2>&1); then
+# The context has only the first three pods, which may share a zone that is down.
+if ! status=$(mqadmin addNode -n "$ALL_PODS" --status --output json 2>&1); then
     echo "$status"
     # Only these causes show that nothing listens. A node that is slow or not trusted still runs.
     if echo "$status" | grep -Eiq 'no node answers.*(connection (refused|timed out)|no route|unreachable|not permitted|unknown host)'; then

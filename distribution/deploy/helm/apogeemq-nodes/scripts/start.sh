@@ -22,9 +22,17 @@ join() {
     case $status in
         *"\"$APOGEE_NODE_NAME\""*) return 0 ;;
     esac
+    joining=$APOGEE_NODE_NAME
+    # The image may be of a release that knows no zones.
+    if [ -n "${APOGEE_NODE_ZONE:-}" ] && mqadmin help spreadZones >/dev/null 2>&1; then
+        joining=$joining@$APOGEE_NODE_ZONE
+    fi
     # After a success it advises steps that a pod does not need.
-    if ! output=$(mqadmin addNode --context /tmp/join/admin --nodes "$APOGEE_NODE_NAME" --certificates "$mounted/tls" 2>&1); then
+    if ! output=$(mqadmin addNode --context /tmp/join/admin --nodes "$joining" --certificates "$mounted/tls" 2>&1); then
         echo "$output"
+        case $output in
+            *@ZONE*) echo "Give this pod's machine the label of its zone, and delete the pod. Before Kubernetes 1.35, also set zoneFromNodeLabel." ;;
+        esac
         # A new cluster begins only when each further pod has said that it has no data.
         mqadmin foundCluster --context /tmp/join/admin --without "$APOGEE_NODE_NAME" >/dev/null 2>&1
         return 1
@@ -39,6 +47,13 @@ link_into "$folder"
 mkdir -p "$APOGEE_CONTEXT"
 ln -sf "$mounted/tls" "$mounted/secrets.conf" "$APOGEE_CONTEXT/"
 cat "$mounted/context.conf" >"$APOGEE_CONTEXT/context.conf"
+
+# With zoneFromNodeLabel, an init container has written the file.
+if [ -s /tmp/zone ]; then
+    APOGEE_NODE_ZONE=$(cat /tmp/zone)
+    export APOGEE_NODE_ZONE
+fi
+[ -n "${APOGEE_NODE_ZONE:-}" ] || unset APOGEE_NODE_ZONE
 
 if [ "$POD_INDEX" -ge 3 ]; then
     if [ -e "$folder/plan" ]; then

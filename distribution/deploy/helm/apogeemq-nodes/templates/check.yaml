@@ -32,6 +32,7 @@ spec:
             - {name: REPLICAS, value: {{ quote .Values.replicas }}}
             - {name: SURPLUS_CLAIM, value: {{ include "apogeemq.surplusClaim" . | quote }}}
             - {name: WAIT_SECONDS, value: {{ int .Values.check.waitSeconds | quote }}}
+            - {name: ALL_PODS, value: {{ include "apogeemq.addresses" (list . .Values.replicas 9876) | quote }}}
             - {name: CONTEXT, value: {{ include "apogeemq.context" (list . 3) | quote }}}
             {{- include "apogeemq.env" $pod | nindent 12 }}
           {{- include "apogeemq.container" $pod | nindent 10 }}

@@ -85,6 +85,7 @@ spec:
               - secret:
                   name: {{ include "apogeemq.caSecret" . | quote }}
                   items: [{key: ca.crt, path: tls/ca.pem}]
+      {{- if .Values.zoneFromNodeLabel }}{{ include "apogeemq.zoneReader" $pod | indent 6 }}{{ end }}
       containers:
         - name: node
           command: [sh, /etc/apogeemq/start.sh]
@@ -96,6 +97,11 @@ spec:
             - name: POD_INDEX
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
             - {name: APOGEE_NODE_NAME, value: {{ include "apogeemq.host" (list . "$(POD_INDEX)") | quote }}}
+            {{- if not (or .Values.zoneFromNodeLabel (eq (toString .Values.spreadOverZones) "none")) }}
+            # Kubernetes copies this label from the pod's machine. Before 1.35, the value is empty.
+            - name: APOGEE_NODE_ZONE
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+            {{- end }}
             - {name: APOGEE_CONTEXT, value: /tmp/admin}
             - {name: NODE_JAVA_OPT, value: {{ .Values.javaOptions | default "" | quote }}}
             {{- with include "apogeemq.external" . | fromYaml }}

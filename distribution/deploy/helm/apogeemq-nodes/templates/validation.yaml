@@ -20,6 +20,7 @@
   "stateDir|storePath(RootDir|CommitLog)|controllerStorePath|kvConfigPath|configStorePath" "all data is on the pod's claim"
   "bindAddress|(listen|haListen|advertised|grpcServer|console)Port|metricsExporterType|metricsPromExporter(Host|Port)" "the Services and probes rely on its default"
   "externalAddress|externalListenPort" "use external.type"
+  "nodeZone" "each pod takes the zone of its machine, see zoneFromNodeLabel"
   "consoleHosts" "use sharedNames"
   "tlsServer(Mode|CertPath|KeyPath)" "use tls.mode and tls.secret"
   "initAuthenticationUser|innerClient.*Credentials|passwordKeyFile" "use existingSecret" }}

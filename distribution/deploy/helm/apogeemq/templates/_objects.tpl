@@ -78,12 +78,13 @@ spec:
 {{/* The next two take (list ROOT COMPONENT). The name is empty for the namespace's default account. */}}
 {{- define "apogeemq.accountName" -}}
 {{- $account := (index . 0).Values.serviceAccount | default dict -}}
-{{- if $account.name }}{{ $account.name }}{{ else if $account.create }}{{ (index . 0).Release.Name }}-{{ index . 1 }}{{ end -}}
+{{- if $account.name }}{{ $account.name }}{{ else if or $account.create (index . 0).Values.zoneFromNodeLabel }}{{ (index . 0).Release.Name }}-{{ index . 1 }}{{ end -}}
 {{- end }}
 
 {{- define "apogeemq.account" -}}
 {{- $account := (index . 0).Values.serviceAccount | default dict }}
-{{- if $account.create }}
+{{- /* The namespace's default account must not get the right to read a machine's labels. */}}
+{{- if or $account.create (and (index . 0).Values.zoneFromNodeLabel (not $account.name)) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -96,7 +96,7 @@ affinity:
 {{- end }}
 {{- if ne $zones "none" }}
 topologySpreadConstraints:
-  - topologyKey: topology.kubernetes.io/zone
+  - topologyKey: {{ $all.zoneFromNodeLabel | default "topology.kubernetes.io/zone" | quote }}
     maxSkew: 1
     {{- if eq $zones "required" }}
     minDomains: 3

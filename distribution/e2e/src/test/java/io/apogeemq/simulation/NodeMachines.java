@@ -177,7 +177,7 @@ final class NodeMachines {
         return commands[0];
     }
 
-    private void writeFiles() {
+    void writeFiles() {
         var found = new AtomicReference<Optional<Plan>>(Optional.empty());
         cluster.start(
                         "addNode --status",

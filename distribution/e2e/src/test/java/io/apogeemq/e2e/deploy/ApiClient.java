@@ -15,6 +15,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -42,6 +43,16 @@ final class ApiClient {
         http = HttpClient.newBuilder().sslContext(tls).proxy(HttpClient.Builder.NO_PROXY).build();
     }
 
+    /** By which a process beside the test finds the server. */
+    Map<String, String> variables() {
+        URI server = URI.create(base);
+        return Map.of(
+                "KUBERNETES_SERVICE_HOST",
+                server.getHost(),
+                "KUBERNETES_SERVICE_PORT",
+                Integer.toString(server.getPort()));
+    }
+
     Optional<Node> get(String path) {
         return call("GET", path, "");
     }
@@ -67,7 +78,7 @@ final class ApiClient {
             HttpResponse<String> response =
                     http.send(request, HttpResponse.BodyHandlers.ofString());
             return switch (response.statusCode()) {
-                case HttpURLConnection.HTTP_OK ->
+                case HttpURLConnection.HTTP_OK, HttpURLConnection.HTTP_CREATED ->
                         Optional.of(Node.documents(response.body()).get(0));
                 case HttpURLConnection.HTTP_NOT_FOUND, HttpURLConnection.HTTP_CONFLICT ->
                         Optional.empty();

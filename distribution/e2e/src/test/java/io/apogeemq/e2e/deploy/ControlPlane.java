@@ -37,7 +37,7 @@ final class ControlPlane {
             --bind-address=127.0.0.1 --advertise-address=127.0.0.1 --endpoint-reconciler-type=none
             --service-account-issuer=https://localhost --service-cluster-ip-range=192.0.2.0/24
             --service-account-key-file=accounts.key --service-account-signing-key-file=accounts.key
-            --disable-admission-plugins=TaintNodesByCondition
+            --disable-admission-plugins=TaintNodesByCondition --authorization-mode=RBAC
             """;
     private static final String ONLY_INSTANCE =
             " --kubeconfig=kubeconfig --leader-elect=false --secure-port=0";
@@ -116,6 +116,9 @@ final class ControlPlane {
     void addNamespace(String name) {
         run("kubectl create namespace " + name);
         run("kubectl label namespace " + name + " pod-security.kubernetes.io/enforce=restricted");
+        run(
+                "kubectl create configmap kube-root-ca.crt --from-file=ca.crt=certs/apiserver.crt -n "
+                        + name);
     }
 
     void create(String objects) throws IOException {

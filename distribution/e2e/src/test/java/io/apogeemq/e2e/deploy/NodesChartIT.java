@@ -43,6 +43,8 @@ class NodesChartIT {
         "sharedNames={https://mq.example.com}, without a scheme",
         "settings.stateDir=/data, claim",
         "settings.tlsServerMode=permissive, tls.mode",
+        "settings.nodeZone=a, zoneFromNodeLabel",
+        "zoneFromNodeLabel=rack=a, zoneFromNodeLabel",
         "users.shop.password=open, passwordEnv",
         "users.admin.enabled=false, another name",
         "apply.file=shop.yaml, --set-file",
@@ -55,6 +57,44 @@ class NodesChartIT {
 
         assertEquals(1, helm.awaitExit(Deadline.LONG));
         assertTrue(String.join("\n", helm.err()).contains(advice), helm::toString);
+    }
+
+    /** An upgrade with {@code --reuse-values} lacks the values that are newer than the release. */
+    @ParameterizedTest
+    @CsvSource({
+        "zoneFromNodeLabel=null, true",
+        "spreadOverZones=null, true",
+        "spreadOverZones=none, false"
+    })
+    void aPodLearnsItsZoneWithoutRights(String value, boolean hasZone) {
+        List<Node> objects = render(NODES, value, "v1");
+        Node pod = pods(objects).get(0);
+
+        assertEquals(
+                hasZone, pod.text("containers").contains("labels['topology.kubernetes.io/zone']"));
+        assertEquals("default", pod.text("serviceAccountName"));
+        assertFalse(pod.has("initContainers"));
+        assertTrue(objects.stream().noneMatch(it -> it.text("kind").contains("Role")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', mq-node, 1", "mine, mine, 0"})
+    void onlyAnInitContainerMayReadTheLabelOfARack(String named, String account, int created) {
+        List<Node> objects =
+                render(
+                        NODES,
+                        "zoneFromNodeLabel=example.com/rack,serviceAccount.name=" + named,
+                        "v1");
+        Node pod = pods(objects).get(0);
+
+        assertEquals(account, pod.text("serviceAccountName"));
+        assertEquals(
+                created,
+                objects.stream().filter(it -> it.text("kind").equals("ServiceAccount")).count());
+        assertTrue(pod.text("topologySpreadConstraints").contains("example.com/rack"));
+        assertTrue(pod.text("initContainers").contains("zone-account"));
+        assertFalse(pod.text("containers").contains("zone-account"));
+        assertEquals("false", pod.text("automountServiceAccountToken"));
     }
 
     @Test

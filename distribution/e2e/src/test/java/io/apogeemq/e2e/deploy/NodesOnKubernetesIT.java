@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -61,8 +62,7 @@ class NodesOnKubernetesIT {
 
     @Test
     void losesNothingFromInstallToUninstall() throws IOException, GeneralSecurityException {
-        network.obstacle().ifPresent(why -> abort(NOT_SHOWN + "no network namespaces: " + why));
-        startKubernetes();
+        startKubernetes("a1", "a2", "b1", "c1");
         String notes = run(INSTALL);
         startApplication(notes, followNotes(notes));
         List<Node> secrets = secrets();
@@ -89,9 +89,52 @@ class NodesOnKubernetesIT {
         assertContains(mqadmin("printMsg -t late"), "on-the-fourth-set");
     }
 
-    private void startKubernetes() throws IOException, GeneralSecurityException {
+    @Test
+    void theFirstThreePodsShareAZoneAndLoseTheirClaims()
+            throws IOException, GeneralSecurityException {
+        startKubernetes("a1", "a2", "a3");
+        String install =
+                INSTALL
+                        + " --set=replicas=5,topics=null,users=null,external.type=,zoneFromNodeLabel=";
+        assertContains(
+                finish(cluster.begin(install + "rack -n shop"), 1), "no machine has the label");
+        run(install + "topology.kubernetes.io/zone");
+        awaitWaitingForLaterPods();
+
+        cluster.addMachine("b1");
+        cluster.addMachine("c1");
+        awaitWhole(5);
+        assertContains(mqadmin("spreadZones --dryRun"), "nothing has to move");
+        mqadmin("updateTopic -c DefaultCluster -r 1 -w 1 -t kept");
+        mqadmin("sendMessage -t kept -b broker-a -i 0 -p before-the-loss");
+
+        List<PodSandbox> before = kubelet.running();
+        List.of("mq-3", "mq-4").forEach(kubelet::hold);
+        cluster.run("kubectl delete -n shop --wait=false pvc state-mq-0 state-mq-1 state-mq-2");
+        cluster.run("kubectl delete -n shop --wait=false pod --all");
+        before.forEach(PodSandbox::close);
+        kubelet.runUntil(
+                () -> Collections.disjoint(before, kubelet.running()), () -> "a pod is left");
+        awaitWaitingForLaterPods();
+
+        kubelet.release();
+        awaitWhole(5);
+        assertContains(mqadmin("printMsg -t kept"), "before-the-loss");
+    }
+
+    private void awaitWaitingForLaterPods() {
+        String words = "waits for mq-3" + DOMAIN + ", mq-4";
+        kubelet.runUntil(
+                () ->
+                        kubelet.running().stream().filter(it -> it.log().contains(words)).count()
+                                == 3,
+                () -> "the first pods don't wait for the others");
+    }
+
+    private void startKubernetes(String... machines) throws IOException, GeneralSecurityException {
+        network.obstacle().ifPresent(why -> abort(NOT_SHOWN + "no network namespaces: " + why));
         cluster = new ControlPlane(stage);
-        for (String machine : List.of("a1", "a2", "b1", "c1")) {
+        for (String machine : machines) {
             cluster.addMachine(machine);
         }
         cluster.addNamespace("shop");

@@ -14,13 +14,19 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The variables and volumes of a pod's only container. A missing Secret or entry fails the test. */
-record PodInputs(ApiClient api, Node pod) {
+/** The variables and volumes of a pod's container. A missing Secret or entry fails the test. */
+record PodInputs(ApiClient api, Node pod, Node container) {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\$|\\$\\((\\w+)\\)");
     private static final int SHARED_WITH_GROUP = 02775;
 
-    Node container() {
-        return pod.at("spec", "containers").items().get(0);
+    PodInputs(ApiClient api, Node pod) {
+        this(api, pod, pod.at("spec", "containers").items().get(0));
+    }
+
+    List<PodInputs> ofInitContainers() {
+        return pod.at("spec").all("initContainers").stream()
+                .map(it -> new PodInputs(api, pod, it))
+                .toList();
     }
 
     int id(String field) {
@@ -28,7 +34,7 @@ record PodInputs(ApiClient api, Node pod) {
     }
 
     Map<String, String> variables() {
-        Map<String, String> variables = new HashMap<>();
+        Map<String, String> variables = new HashMap<>(api.variables());
         for (Node source : container().all("envFrom")) {
             variables.putAll(entries("secrets", source.text("secretRef", "name")));
         }
@@ -60,9 +66,13 @@ record PodInputs(ApiClient api, Node pod) {
             return new Node(entries("secrets", reference.text("name"))).text(reference.text("key"));
         }
         String field = source.text("fieldRef", "fieldPath");
-        return field.equals("status.hostIP")
-                ? Pod.NODE_IP
-                : pod.text("metadata", "labels", field.replaceAll("^metadata.labels\\['|']$", ""));
+        Node labels = pod.at("metadata", "labels");
+        String label = field.replaceAll("^metadata.labels\\['|']$", "");
+        return switch (field) {
+            case "status.hostIP" -> Pod.NODE_IP;
+            case "spec.nodeName" -> pod.text("spec", "nodeName");
+            default -> labels.has(label) ? labels.text(label) : "";
+        };
     }
 
     /** Writes or refreshes the volumes. Returns a source, a target and a mode for each mount. */
@@ -116,6 +126,16 @@ record PodInputs(ApiClient api, Node pod) {
     private Map<String, String> filesOf(Node source) {
         if (source.has("configMap")) {
             return entries("configmaps", source.text("configMap", "name"));
+        }
+        if (source.has("serviceAccountToken")) {
+            String path =
+                    "%s/serviceaccounts/%s/token"
+                            .formatted(
+                                    pod.text("metadata", "namespace"),
+                                    pod.text("spec", "serviceAccountName"));
+            return Map.of(
+                    source.text("serviceAccountToken", "path"),
+                    api.call("POST", path, "{}").orElseThrow().text("status", "token"));
         }
         Node secret = source.at("secret");
         Node entries =

@@ -1,5 +1,6 @@
 package io.apogeemq.e2e.deploy;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.e2e.Deadline;
@@ -37,22 +38,31 @@ final class PodSandbox implements AutoCloseable {
 
     void start(Host at) throws IOException {
         host = at;
-        Map<String, String> variables = inputs.variables();
-        var user =
-                new Container.User(
-                        inputs.id("runAsUser"), inputs.id("runAsGroup"), inputs.id("fsGroup"));
-        List<String> command =
-                inputs.container().at("command").texts().stream()
-                        .map(it -> PodInputs.expand(it, variables))
-                        .toList();
-        container = new Container(stage, name, user, variables);
-        process = container.start(host, refreshVolumes(), command);
+        for (PodInputs init : inputs.ofInitContainers()) {
+            launch(init, Host.LOCAL); // the API server listens only on the test's loopback
+            assertEquals(0, process.awaitExit(Deadline.LONG), process::toString);
+            container.close();
+        }
+        launch(inputs, host);
         started = Instant.now();
         starts++;
     }
 
-    List<String> refreshVolumes() throws IOException {
-        return inputs.mounts(stage.folder().resolve("volumes"));
+    private void launch(PodInputs part, Host at) throws IOException {
+        Map<String, String> variables = part.variables();
+        var user =
+                new Container.User(
+                        inputs.id("runAsUser"), inputs.id("runAsGroup"), inputs.id("fsGroup"));
+        List<String> command =
+                part.container().at("command").texts().stream()
+                        .map(it -> PodInputs.expand(it, variables))
+                        .toList();
+        container = new Container(stage, name, user, variables);
+        process = container.start(at, part.mounts(stage.folder().resolve("volumes")), command);
+    }
+
+    void refreshVolumes() throws IOException {
+        inputs.mounts(stage.folder().resolve("volumes"));
     }
 
     OsProcess exec(List<String> command) {
