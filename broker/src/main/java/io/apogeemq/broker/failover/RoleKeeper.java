@@ -452,6 +452,7 @@ public final class RoleKeeper implements AutoCloseable {
                 testimony.isPresent() ? broker.standing() : Standing.ELSEWHERE,
                 broker.origin(),
                 slaves.map(Slaves::slow).orElse(Set.of()),
+                slaves.map(Slaves::suspected).orElse(Set.of()),
                 broker.writeStall().toMillis());
     }
 

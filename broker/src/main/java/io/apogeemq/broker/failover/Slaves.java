@@ -13,6 +13,9 @@ public interface Slaves {
     /** Those that are out of sync because they keep being late. */
     Set<Long> slow();
 
+    /** Those that were often late just now, in sync or not. */
+    Set<Long> suspected();
+
     /** These are on sick nodes. They stay out of sync while there are enough others. */
     void avoid(Set<Long> ids);
 

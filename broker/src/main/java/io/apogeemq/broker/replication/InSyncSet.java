@@ -120,6 +120,11 @@ final class InSyncSet implements Replicas, Slaves {
             return isInSync;
         }
 
+        @Override
+        public boolean isKeptOut() {
+            return isKeptOut;
+        }
+
         /** Whether this is known to be a slave of this broker name. */
         boolean isMember() {
             return isMember;
@@ -426,6 +431,16 @@ final class InSyncSet implements Replicas, Slaves {
         lock.lock();
         try {
             return slow.confirmed();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public Set<Long> suspected() {
+        lock.lock();
+        try {
+            return slow.suspected();
         } finally {
             lock.unlock();
         }

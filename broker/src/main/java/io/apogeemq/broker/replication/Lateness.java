@@ -35,6 +35,8 @@ final class Lateness {
     /** Small counts do so by chance, as three against none, so it takes so many checks on top. */
     private static final int CHANCE_CHECKS = 8;
 
+    private static final int SUSPICIOUS_CHECKS = 3;
+
     /** @param inSpell its number in its spell, from 1 */
     private record Check(long nanos, int inSpell, boolean isAtFault) {}
 
@@ -99,10 +101,40 @@ final class Lateness {
                         >= UNBROKEN_CHECKS + MARGIN * other.countSince(from);
     }
 
+    /** Whether it was at fault several times in the last 10 s, and not only within 2 s or in a pause. */
+    boolean persists(long now) {
+        return !late.isEmpty()
+                && areSpread(
+                        faults(now - WINDOW_NANOS, false).toList(),
+                        SUSPICIOUS_CHECKS,
+                        SETTLING_NANOS);
+    }
+
+    /** Whether four spells have begun in the last 10 s, and not only within 5 s. No single event explains that. */
+    boolean isLongStanding(long now) {
+        List<Check> starts =
+                faults(now - WINDOW_NANOS, false).filter(it -> it.inSpell() == 1).toList();
+        return areSpread(starts, SPELLS + 1, WINDOW_NANOS / 2);
+    }
+
+    private static boolean areSpread(List<Check> checks, int least, long nanos) {
+        return checks.size() >= least
+                && checks.get(checks.size() - 1).nanos() - checks.get(0).nanos() >= nanos;
+    }
+
+    /** Like {@link #exceeds} for the last minute, but it may be chance. */
+    boolean standsOut(Lateness other, long now) {
+        long from = now - MEMORY_NANOS;
+        return faultsSince(from, false) >= SUSPICIOUS_CHECKS + MARGIN * other.countSince(from);
+    }
+
     private long faultsSince(long nanos, boolean countsPause) {
-        return since(nanos)
-                .filter(it -> it.isAtFault() && (countsPause || !excused.contains(it)))
-                .count();
+        return faults(nanos, countsPause).count();
+    }
+
+    private Stream<Check> faults(long sinceNanos, boolean countsPause) {
+        return since(sinceNanos)
+                .filter(it -> it.isAtFault() && (countsPause || !excused.contains(it)));
     }
 
     /** Those of the last 10 s, also if they were a pause. */

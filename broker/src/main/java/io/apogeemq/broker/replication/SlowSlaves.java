@@ -38,6 +38,8 @@ final class SlowSlaves {
 
         boolean isInSync();
 
+        boolean isKeptOut();
+
         long heardNanos();
     }
 
@@ -59,6 +61,7 @@ final class SlowSlaves {
         private Progress progress;
         private long endAtLastCheck;
         private boolean hadOutage;
+        private boolean isExcused; // at the last check
         private OptionalLong excusedNanos =
                 OptionalLong.empty(); // the last check that a pause excused
         private Probation probation; // the latest; null: it was never slow
@@ -69,7 +72,10 @@ final class SlowSlaves {
 
         /** One that copies is late by nature. One that has left because it was late stays under watch. */
         boolean isWatched(long now) {
-            return progress.isInSync() || isSlow(now) || lateness.isInLongSpell();
+            return progress.isInSync()
+                    || isSlow(now)
+                    || lateness.isInLongSpell()
+                    || (progress.isKeptOut() && lateness.recentFaults(now) > 0);
         }
 
         /** Two that are equally slow can lie on either side of being late, so being on time is not enough. */
@@ -81,7 +87,8 @@ final class SlowSlaves {
             boolean isWell =
                     !isSlow(now) || now - probation.sinceNanos() < SlavePause.NOTICED_NANOS;
             pause.note(now, progress, logEnd, lateness, isWell);
-            if (pause.excuses(now, silence)) {
+            isExcused = pause.excuses(now, silence);
+            if (isExcused) {
                 excusedNanos = OptionalLong.of(now);
                 probation = probation == null ? null : probation.unconfirmed();
             }
@@ -104,6 +111,7 @@ final class SlowSlaves {
                                 && lateness.countSince(since) >= CONFIRMING_CHECKS
                                 && lateness.countSince(excusedNanos.orElse(since))
                                         >= CONFIRMING_CHECKS;
+                isConfirmed |= !isExcused && lateness.isLongStanding(now);
                 probation =
                         new Probation(
                                 since,
@@ -192,7 +200,32 @@ final class SlowSlaves {
         return slaves.containsKey(id) && slaves.get(id).isSlow(clock.nanoTime());
     }
 
-    /** The ids of those that are out of sync, and were still late 2 s after they became slow. */
+    /** The ids of those whose lateness supports the verdict of another master. With sparse traffic, an own one takes long. */
+    Set<Long> suspected() {
+        long now = clock.nanoTime();
+        Set<Long> ids = new TreeSet<>();
+        slaves.forEach(
+                (id, slave) -> {
+                    if (isSuspected(slave, now)) {
+                        ids.add(id);
+                    }
+                });
+        return ids;
+    }
+
+    private boolean isSuspected(Slave slave, long now) {
+        return !slave.isExcused
+                && slave.lateness.persists(now)
+                && (slave.isSlow(now)
+                        || slaves.values().stream()
+                                .anyMatch(
+                                        it ->
+                                                it.progress.isInSync()
+                                                        && slave.lateness.standsOut(
+                                                                it.lateness, now)));
+    }
+
+    /** The ids of those that are out of sync, and have gone on being late since they became slow. */
     Set<Long> confirmed() {
         Set<Long> ids = new TreeSet<>();
         slaves.forEach(

@@ -63,6 +63,11 @@ class SlowSlavesTest {
         }
 
         @Override
+        public boolean isKeptOut() {
+            return slow.isSlow(id);
+        }
+
+        @Override
         public long heardNanos() {
             return heardNanos;
         }
@@ -82,6 +87,34 @@ class SlowSlavesTest {
     void theThirdShortSpellMakesItSlow() {
         assertFalse(play(88, ".".repeat(27) + "xxx", ON_TIME));
         assertTrue(play(1, "x", ON_TIME));
+    }
+
+    @Test
+    void aFewLostPacketsRaiseASuspicionThatFades() {
+        assertFalse(play(45, ".".repeat(14) + "x", ON_TIME));
+        assertEquals(Set.of(1L), slow.suspected());
+
+        play(100, ON_TIME, ON_TIME);
+        assertEquals(Set.of(), slow.suspected());
+    }
+
+    @Test
+    void neitherAPauseNorCommonHiccupsRaiseASuspicion() {
+        for (int i = 0; i < 300; i++) {
+            play(1, i < 19 ? "x" : i < 50 ? "c" : ON_TIME, ON_TIME);
+            assertEquals(Set.of(), slow.suspected());
+        }
+        play(60, ".........x", ".x" + ".".repeat(58));
+        assertEquals(Set.of(), slow.suspected());
+    }
+
+    @Test
+    void whatTookLongToShowIsConfirmedByTheNextLateCheck() {
+        assertTrue(play(80, ".........x", ON_TIME));
+        assertEquals(Set.of(), slow.confirmed());
+
+        play(10, ".........x", ON_TIME);
+        assertEquals(Set.of(1L), slow.confirmed());
     }
 
     @Test

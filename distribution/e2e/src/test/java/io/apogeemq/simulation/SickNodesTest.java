@@ -51,6 +51,30 @@ class SickNodesTest {
         play(it -> it.endure(new NodeSickness(Fault.STUTTER, 1500, BOTH, false), 5));
     }
 
+    /** In these seeds, the second master alone would need 14 s or more to drop its slave. */
+    @ParameterizedTest
+    @CsvSource({"6, IN, false", "7, OUT, false", "9, IN, true"})
+    @GateOnly
+    void lostPacketsMoveTheLeadInTimeWithSevenSendsASecond(
+            long seed, NodeSickness.Direction direction, boolean leads) {
+        SickScenario.play(
+                seed,
+                it -> {
+                    it.sends.thinOut(800 * Timeline.MILLISECOND);
+                    it.strike(new NodeSickness(Fault.LOSS, 10, direction, leads));
+                    it.pass(15);
+                    it.require(
+                            it.groups().stream()
+                                    .noneMatch(
+                                            set ->
+                                                    set.address(set.master())
+                                                            .startsWith(it.victim.name() + ':')),
+                            () -> "it still leads");
+                    it.requireService(300, 30);
+                    it.requireElections(1);
+                });
+    }
+
     @Test
     @ManySeeds
     @GateOnly

@@ -30,6 +30,7 @@ final class NodeSymptoms {
     private final Set<NodeSymptoms> peers = new HashSet<>(); // in its replica sets
     private final Set<NodeSymptoms> masters = new HashSet<>(); // of its slaves
     private final Set<NodeSymptoms> droppedBy = new HashSet<>();
+    private final Set<NodeSymptoms> suspectedBy = new HashSet<>();
     private boolean isNode;
     private boolean leads;
     private boolean hasServed;
@@ -90,11 +91,12 @@ final class NodeSymptoms {
         NodeSymptoms master = members.get(group.master());
         if (peers.contains(master) && heartbeats.isAlive(group.name(), group.master())) {
             masters.add(master);
-            if (heartbeats
-                    .latest(group.name(), group.master())
-                    .filter(it -> it.slow().contains(id))
-                    .isPresent()) {
+            var said = heartbeats.latest(group.name(), group.master());
+            if (said.filter(it -> it.slow().contains(id)).isPresent()) {
                 droppedBy.add(master);
+            }
+            if (said.filter(it -> it.suspected().contains(id)).isPresent()) {
+                suspectedBy.add(master);
             }
         }
     }
@@ -130,11 +132,19 @@ final class NodeSymptoms {
         return droppedBy.size();
     }
 
+    /** Whether one node has dropped it, and another has too or suspects it. The end of a bad link needs more than a suspicion. */
+    boolean isSlowForTwo() {
+        return witnesses() > 1
+                || (isDroppedWithoutDropping() && !droppedBy.containsAll(suspectedBy));
+    }
+
     /** Whether it leads, and the only node that can judge it has dropped it. On a bad link, each end would drop the other. */
     boolean isDroppedOneSidedly() {
-        return leads
-                && masters.size() == 1
-                && droppedBy.stream().anyMatch(it -> !it.droppedBy.contains(this));
+        return leads && masters.size() == 1 && isDroppedWithoutDropping();
+    }
+
+    private boolean isDroppedWithoutDropping() {
+        return droppedBy.stream().anyMatch(it -> !it.droppedBy.contains(this));
     }
 
     /** What tools learn; empty if the node is well. */

@@ -124,7 +124,7 @@ final class SickNodes {
         if (node.witnesses() > 0 && sick.containsKey(node.name())) {
             return Optional.of(sick.get(node.name())); // the hand-over changes who can judge it
         }
-        return node.witnesses() > 1 || (node.isDroppedOneSidedly() && forLink.hasPassed())
+        return node.isSlowForTwo() || (node.isDroppedOneSidedly() && forLink.hasPassed())
                 ? Optional.of(new Verdict(false, Deadline.after(YIELD_TIME, clock)))
                 : Optional.empty();
     }

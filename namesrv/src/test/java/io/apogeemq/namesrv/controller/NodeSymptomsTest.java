@@ -37,6 +37,7 @@ class NodeSymptomsTest {
     private final SickNodes sick = new SickNodes(heartbeats, clock);
     private ControllerState state;
     private long limitMillis = 60_000;
+    private Set<Long> suspected = Set.of(); // in the next heartbeats
 
     @Test
     void aNodeThatTwoMastersHaveDroppedIsSick() {
@@ -52,6 +53,22 @@ class NodeSymptomsTest {
 
         clock.advance(Duration.ofSeconds(4));
         assertEquals(new Members(Set.of(1L), Set.of(), true), inA());
+    }
+
+    @Test
+    void aSuspicionCountsOnlyBesideTheVerdictOfAnotherNode() {
+        lead(1, 2, 3);
+        suspected = Set.of(1L);
+        beat("b", 2, 0, 1L);
+        assertEquals(Members.NONE, inA());
+
+        beat("b", 2, 0);
+        beat("c", 3, 0);
+        assertEquals(Members.NONE, inA());
+        assertEquals(List.of(), sick.reports());
+
+        beat("b", 2, 0, 1L);
+        assertEquals(Set.of(1L), inA().ids());
     }
 
     @Test
@@ -160,6 +177,7 @@ class NodeSymptomsTest {
                         Standing.SERVED,
                         0,
                         Set.of(slow),
+                        suspected,
                         stallMillis),
                 new FakeConnection());
     }

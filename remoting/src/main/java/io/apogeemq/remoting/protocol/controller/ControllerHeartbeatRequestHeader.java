@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
  *     member can lead
  * @param origin of a node's broker: where the first epoch of its log begins
  * @param slow of a master: ids of members that are out of sync because they keep being late
+ * @param suspected of a master: ids of members that were often late just now, which alone proves nothing
  * @param stallMillis for so long, a write that a send waits for has made no progress
  */
 public record ControllerHeartbeatRequestHeader(
@@ -38,6 +39,7 @@ public record ControllerHeartbeatRequestHeader(
         Standing standing,
         long origin,
         Set<Long> slow,
+        Set<Long> suspected,
         long stallMillis)
         implements CommandHeader {
 
@@ -83,6 +85,7 @@ public record ControllerHeartbeatRequestHeader(
         Objects.requireNonNull(room, "room");
         eligible = Set.copyOf(eligible);
         slow = Set.copyOf(slow);
+        suspected = Set.copyOf(suspected);
         origin = standing == Standing.ELSEWHERE ? 0 : origin; // only a node's broker sends one
     }
 
@@ -105,6 +108,7 @@ public record ControllerHeartbeatRequestHeader(
                 yields,
                 Standing.ELSEWHERE,
                 0,
+                Set.of(),
                 Set.of(),
                 0);
     }
@@ -131,6 +135,7 @@ public record ControllerHeartbeatRequestHeader(
                 WireEnum.constantOr(in.stringOr("standing", ""), Standing.ELSEWHERE),
                 in.longOr("origin", 0),
                 ids(in.stringOr("slow", "")),
+                ids(in.stringOr("suspected", "")),
                 in.longOr("stallMillis", 0));
     }
 
@@ -167,6 +172,7 @@ public record ControllerHeartbeatRequestHeader(
         out.put("preferred", isPreferred ? "true" : null);
         out.put("yields", yields ? "true" : null);
         putIds(out, "slow", slow);
+        putIds(out, "suspected", suspected);
         if (stallMillis != 0) {
             out.put("stallMillis", stallMillis);
         }
