@@ -30,7 +30,12 @@ public final class MovedNames {
     private static final long CHECK_SECONDS = 4;
     private static final int KNOCK_MILLIS = 500;
 
-    private static volatile MovedNames ofProcess; // null: this is an application or a tool
+    private static final MovedNames OF_PROCESS =
+            new MovedNames(
+                    HostNames.OF_PROCESS,
+                    MovedNames::knock,
+                    CompletableFuture.delayedExecutor(
+                            CHECK_SECONDS, TimeUnit.SECONDS, HostNames::inBackground));
 
     private static final class Name {
         final Map<Channel, InetSocketAddress> open = new HashMap<>();
@@ -41,6 +46,7 @@ public final class MovedNames {
     private final Predicate<InetSocketAddress> accepts;
     private final Executor later;
     private final Map<String, Name> names = new HashMap<>(); // this guards it and its values
+    private volatile boolean isInServer;
 
     MovedNames(HostNames dns, Predicate<InetSocketAddress> accepts, Executor later) {
         this.dns = dns;
@@ -51,18 +57,12 @@ public final class MovedNames {
     /** Call in a server's process before the first lookup, at which the JVM reads how long to keep answers. */
     public static void followInProcess() {
         System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "1");
-        ofProcess =
-                new MovedNames(
-                        HostNames.OF_PROCESS,
-                        MovedNames::knock,
-                        CompletableFuture.delayedExecutor(
-                                CHECK_SECONDS, TimeUnit.SECONDS, HostNames::inBackground));
+        OF_PROCESS.isInServer = true;
     }
 
     static void watchIfServer(HostAndPort peer, InetSocketAddress address, Channel channel) {
-        MovedNames moved = ofProcess;
-        if (moved != null && peer.isName()) {
-            moved.watch(peer.host(), address, channel);
+        if (OF_PROCESS.isInServer && peer.isName()) {
+            OF_PROCESS.watch(peer.host(), address, channel);
         }
     }
 
