@@ -36,7 +36,8 @@ public record NodeRequests(
                         .map(ClusterPlan::nameServerOf)
                         .toList(),
                 plan.controllerNodes().stream().map(ClusterPlan::controllerOf).toList(),
-                plan.brokerNames());
+                plan.brokerNames(),
+                plan.sets().stream().map(ClusterPlan.ReplicaSet::nodes).toList());
     }
 
     /** GET_NODE_STATE (30430), FOUND_CLUSTER (30431) and PUT_PLAN (30435). */

@@ -46,9 +46,20 @@ public final class PeerWatch implements AutoCloseable {
      *
      * @param nameServers the addresses on the other nodes; none while this one waits for its founding
      * @param controllers the addresses of all
+     * @param members the nodes of each replica set
      */
     public record Surroundings(
-            String self, List<String> nameServers, List<String> controllers, Set<String> sets) {}
+            String self,
+            List<String> nameServers,
+            List<String> controllers,
+            Set<String> sets,
+            List<List<String>> members) {
+        /** Without knowing where the sets are. */
+        public Surroundings(
+                String self, List<String> nameServers, List<String> controllers, Set<String> sets) {
+            this(self, nameServers, controllers, sets, List.of());
+        }
+    }
 
     private record Symptom(Trouble trouble, String reason) {}
 
@@ -201,17 +212,28 @@ public final class PeerWatch implements AutoCloseable {
         return 2 * voters > controllers.size();
     }
 
+    /** One zone may have most nodes, but never most members of a set. A set that moves may have half of them there. */
+    private boolean reachesNoSet(Surroundings around) {
+        return !around.members().isEmpty()
+                && around.members().stream()
+                        .allMatch(
+                                it -> 2 * it.stream().filter(this::isSilent).count() >= it.size());
+    }
+
     private Symptom symptom(Surroundings around, Collection<PeerView> views) {
         var none = new Symptom(Trouble.NONE, "");
         long silent = peers.values().stream().filter(PeerProbe::isSilent).count();
         boolean hearsNone = silent == peers.size();
         // The larger part may have sets that work without controllers.
         boolean isInSmallerPart = hearsNone || 2 * silent > peers.size() + 1;
-        if (isInSmallerPart && leadersAnswer().isEmpty() && mayOthersElect()) {
+        if (leadersAnswer().isEmpty()
+                && mayOthersElect()
+                && (isInSmallerPart || reachesNoSet(around))) {
+            String missing = isInSmallerPart ? "most nodes" : "the other members of its sets";
             return new Symptom(
                     hasJoined ? Trouble.CUT_OFF : Trouble.ALONE,
                     "this node is cut off: "
-                            + (hearsNone ? "no other node answers" : "most nodes don't answer"));
+                            + (hearsNone ? "no other node answers" : missing + " don't answer"));
         }
         if (!hasJoined) {
             return none;
