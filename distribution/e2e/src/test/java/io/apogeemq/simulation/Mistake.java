@@ -121,6 +121,12 @@ enum Mistake {
             "replication/SlowSlaves",
             "probation.lasts(now)",
             "$0 && !(WRONG && !lateness.isLate())"),
+    PLACES_COPIES_IN_ONE_ZONE(
+            ZoneScenario.class,
+            ZoneScenario.STOPPED,
+            "node/Planner",
+            "zones.inZoneOf(it, taken)",
+            "WRONG ? -$0 : $0"),
     HIDES_THE_HISTORY_OF_A_NODE(
             NodeScenario.class,
             NodeScenario.HIDDEN,

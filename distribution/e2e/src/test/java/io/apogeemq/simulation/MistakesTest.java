@@ -149,6 +149,11 @@ class MistakesTest {
                             NodeScenario.HIDDEN);
             case LETS_A_SLOW_SLAVE_RETURN_AT_ONCE ->
                     new Script(SickNodesTest.class, "aNodeStutters", SickScenario.SLOW);
+            case PLACES_COPIES_IN_ONE_ZONE ->
+                    new Script(
+                            ZoneOutagesTest.class,
+                            "aZoneWithHalfOfTheNodesIsCutOff",
+                            ZoneScenario.STOPPED);
             default -> null;
         };
     }

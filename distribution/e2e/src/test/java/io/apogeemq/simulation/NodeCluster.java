@@ -10,7 +10,9 @@ import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
+import io.apogeemq.node.Planner;
 import io.apogeemq.node.Replacements;
+import io.apogeemq.node.Zones;
 import io.apogeemq.remoting.protocol.inspect.Refused;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.store.file.StoreFiles;
@@ -22,12 +24,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The machines of a cluster of nodes, and the tools that reach them. Backups go to a real folder. */
 final class NodeCluster implements AutoCloseable {
+    static final List<String> ZONES = List.of("a", "b", "c");
+
     private static final Logger log = LoggerFactory.getLogger(NodeCluster.class);
 
     /** Simulated servers have no users, and their clocks drift by 2 %. */
@@ -68,9 +73,41 @@ final class NodeCluster implements AutoCloseable {
         this.shape = shape;
         this.watch = watch;
         this.controllers = new NodeControllers(time, network, watch);
+        Plan first = firstPlan();
+        this.plan = first.now();
         for (String name : plan.nodes()) {
-            hosts.add(new NodeHost(this, name, Plan.unrecorded(plan, Replacements.NONE)));
+            hosts.add(new NodeHost(this, name, first));
         }
+    }
+
+    /** As {@code initCluster} makes it. */
+    private Plan firstPlan() {
+        Plan usual = Plan.unrecorded(plan, Replacements.NONE);
+        Zones zones = zonesOf(plan.nodes());
+        if (Planner.isSpread(plan, zones)) {
+            return usual;
+        }
+        Plan spread = Planner.spread(usual, zones);
+        return new Plan(
+                1,
+                spread.goal(),
+                spread.goal(),
+                List.of(),
+                usual.generations(),
+                spread.nextController());
+    }
+
+    /** Empty in a cluster without zones. */
+    String zoneOf(String node) {
+        return shape.hasZones()
+                ? ZONES.get(
+                        (Integer.parseInt(node.substring(node.lastIndexOf('.') + 1)) - 1)
+                                % ZONES.size())
+                : "";
+    }
+
+    Zones zonesOf(List<String> nodes) {
+        return new Zones(nodes.stream().collect(Collectors.toMap(it -> it, this::zoneOf)));
     }
 
     static String nameOf(int number) {

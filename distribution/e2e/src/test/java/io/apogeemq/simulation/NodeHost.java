@@ -50,6 +50,7 @@ final class NodeHost implements Founding.Servers {
     private static final String SETTINGS =
             """
             nodeName=%s
+            nodeZone=%s
             nodes=%s
             replicaSets=%d
             nodeGeneration=%d
@@ -109,6 +110,7 @@ final class NodeHost implements Founding.Servers {
         String settings =
                 SETTINGS.formatted(
                         name,
+                        cluster.zoneOf(name),
                         String.join(",", nodes),
                         Math.min(nodes.size(), plan.goal().replicaSets()),
                         generation,

@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -209,18 +210,23 @@ final class NodeLedger {
 
     /** The owed messages that a new group does not get. It tries twice, since a lead may just be returning. */
     SortedSet<String> unreadable() {
-        if (tryReading().isEmpty()) {
+        if (tryReading(this::route).isEmpty()) {
             return new TreeSet<>();
         }
         time.sleep(2 * Timeline.SECOND);
-        return tryReading();
+        return tryReading(this::route);
     }
 
-    private SortedSet<String> tryReading() {
+    /** The same in one try, with the routes of this node. */
+    SortedSet<String> unreadableAt(NodeHost host) {
+        return tryReading(() -> client.route(ClusterPlan.nameServerOf(host.name()), TOPIC));
+    }
+
+    private SortedSet<String> tryReading(Supplier<TopicRoute> route) {
         client.disconnect(); // a power cut has closed no connection
         SortedSet<String> missing = new TreeSet<>(confirmed.keySet());
         missing.removeAll(destroyed);
-        RoutedClient.masters(route()).forEach(master -> missing.removeAll(readAll(master)));
+        RoutedClient.masters(route.get()).forEach(master -> missing.removeAll(readAll(master)));
         return missing;
     }
 

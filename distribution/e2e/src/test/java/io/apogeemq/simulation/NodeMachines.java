@@ -6,7 +6,6 @@ import io.apogeemq.admin.setup.ReplaceNodeOverClient;
 import io.apogeemq.admin.setup.RunningNodes;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
-import io.apogeemq.node.Zones;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -153,7 +152,7 @@ final class NodeMachines {
     }
 
     private Terminal startAdding(List<String> names) {
-        return start("addNode " + names, it -> it.adding(names, Zones.NONE));
+        return start("addNode " + names, it -> it.adding(names, cluster.zonesOf(names)));
     }
 
     private Terminal startRemoving(List<String> names) {

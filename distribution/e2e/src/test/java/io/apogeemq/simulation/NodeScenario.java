@@ -44,8 +44,13 @@ final class NodeScenario implements NodeControllers.Watch, NodeHost.Watch {
      * What {@code initCluster} and the settings have made.
      *
      * @param hasUsers whether the nodes have a key for passwords. Each start of a broker then takes real time.
+     * @param hasZones whether the nodes are in three zones, in turn
      */
-    record Shape(int nodes, int replicaSets, boolean isSyncFlush, boolean hasUsers) {
+    record Shape(
+            int nodes, int replicaSets, boolean isSyncFlush, boolean hasUsers, boolean hasZones) {
+        Shape(int nodes, int replicaSets, boolean isSyncFlush, boolean hasUsers) {
+            this(nodes, replicaSets, isSyncFlush, hasUsers, false);
+        }
 
         Shape(int nodes, int replicaSets, boolean isSyncFlush) {
             this(nodes, replicaSets, isSyncFlush, false);

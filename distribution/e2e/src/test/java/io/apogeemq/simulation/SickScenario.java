@@ -23,7 +23,7 @@ final class SickScenario {
     private static final Logger log = LoggerFactory.getLogger(SickScenario.class);
 
     /** The promise, and one poll of the routes. */
-    private static final int RECOVERY_SECONDS = 15 + 1;
+    static final int RECOVERY_SECONDS = 15 + 1;
 
     private static final int HEALING_SECONDS = 120;
 

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sends 30 messages a second to each set of a cluster of nodes, and knows how long they took. Each NameServer starts
- * with one producer, which asks it for routes every second. Like Apache's, a producer keeps a NameServer that answers.
+ * Sends 30 messages a second to each set of a cluster of nodes, and knows how long they took. Three NameServers start
+ * with one producer each, which asks for routes every second. Like Apache's, a producer keeps a NameServer that answers.
  */
 final class TimedSends {
     static final String HOST = "127.0.4.2";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final int PRODUCERS = 3;
     private static final long INTERVAL = 100 * Timeline.MILLISECOND;
 
     /** A failed send counts with the whole timeout. */
@@ -34,7 +35,7 @@ final class TimedSends {
     }
 
     void start() {
-        for (int i = 0; i < cluster.hosts.size(); i++) {
+        for (int i = 0; i < PRODUCERS; i++) {
             new Producer(i).start();
         }
     }

@@ -1,0 +1,42 @@
+package io.apogeemq.simulation;
+
+import io.apogeemq.common.GateOnly;
+import io.apogeemq.e2e.Nightly;
+import io.apogeemq.simulation.ZoneScenario.Fault;
+import io.apogeemq.simulation.ZoneScenario.Move;
+import io.apogeemq.simulation.ZoneScenario.Outage;
+import io.apogeemq.store.crash.ManySeeds;
+import io.apogeemq.store.crash.SeedRuns;
+import org.junit.jupiter.api.Test;
+
+/** A cluster in three zones outlasts each of them. {@code -Dcrash.outages} sets the number of seeds, and {@code -Dcrash.seed} replays one. */
+class ZoneOutagesTest {
+    private static final Long REPLAYED = Long.getLong("crash.seed");
+
+    private static void play(Outage outage) {
+        ZoneScenario.play(REPLAYED == null ? 1 : REPLAYED, outage, REPLAYED != null);
+    }
+
+    @Test
+    void aZoneWithHalfOfTheNodesIsCutOff() {
+        play(new Outage(4, "a", Fault.CUT_OFF, Move.NONE));
+    }
+
+    @Test
+    @GateOnly
+    void theDisksOfAZoneHangWhileASetHasTwoMembersThere() {
+        play(new Outage(4, "a", Fault.HUNG_DISKS, Move.REMOVE));
+    }
+
+    @Test
+    @Nightly
+    @ManySeeds
+    void allSetsOutlastAnyZone() {
+        if (REPLAYED == null) {
+            SeedRuns.playEach(
+                    "outages", Fault.values().length, seed -> ZoneScenario.play(seed, false));
+        } else {
+            ZoneScenario.play(REPLAYED, true);
+        }
+    }
+}
