@@ -29,6 +29,9 @@ import org.junit.jupiter.api.Test;
 class KeyedProducersOnNodesIT {
     private static final String SCENARIO = "keyed-failover";
 
+    /** An unlock that went to the dead master costs a lease, and the next attempt should follow soon. */
+    private static final String QUICK_REBALANCE = "-Drocketmq.client.rebalance.waitInterval=2000";
+
     private final Path folder = Install.folderFor(KeyedProducersOnNodesIT.class);
 
     @Test
@@ -52,7 +55,7 @@ class KeyedProducersOnNodesIT {
                                     Peer.ROCKETMQ_5,
                                     folder,
                                     NamedNodes.NAME_SERVERS,
-                                    List.of());
+                                    List.of(QUICK_REBALANCE));
                     var go = startGo(cluster)) {
                 play(nodes, java, go);
             }
