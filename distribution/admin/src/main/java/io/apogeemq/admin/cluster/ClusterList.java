@@ -51,7 +51,13 @@ public final class ClusterList {
                 new BrokerTable(
                         rows, call.arguments().has("moreStats"), System.currentTimeMillis());
         call.answer(table, table::print);
-        if (!silent.isEmpty()) {
+        // Compose files check their NameServer this way, where a broker's address may be meant for
+        // the host.
+        boolean mayBeProbe =
+                call.context().isEmpty() && !call.arguments().has("clusterName") && !call.isJson();
+        if (mayBeProbe) {
+            silent.forEach(it -> call.warn("warning: " + call.withAdvice(it)));
+        } else if (!silent.isEmpty()) {
             throw new CommandFailed(String.join("; ", silent));
         }
     }
