@@ -10,6 +10,7 @@ import io.apogeemq.common.config.ConfigUpdates;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.AccessKeys;
 import io.apogeemq.remoting.protocol.DataVersion;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 /**
  * The current settings of a broker. Reloadable ones are read here each time, or passed on by a
@@ -67,6 +69,7 @@ public final class LiveConfig {
 
     private volatile boolean isDrained; // written under the lock of the journal
     private volatile boolean isStandby; // written by: role
+    private volatile Predicate<String> ownRetryTopics = topic -> false; // written by: role
 
     /**
      * @param file where changes are saved; it need not exist
@@ -88,6 +91,24 @@ public final class LiveConfig {
     public boolean isInSendGrace() {
         Deadline end = sendGrace;
         return end != null && !end.hasPassed() && !isDrained && !isStandby;
+    }
+
+    /** Whether only the setting closes the broker. It then still takes dead letters. */
+    public boolean isClosedBySetting() {
+        return !QueuePermission.isWritable(brokerPermission) && !isDrained && !isStandby;
+    }
+
+    /** Whether this is a retry topic that stays open although the setting has closed the broker. */
+    public boolean keepsOpen(String topic) {
+        return isClosedBySetting()
+                && QueuePermission.isReadable(brokerPermission)
+                && TopicName.isRetry(topic)
+                && ownRetryTopics.test(topic);
+    }
+
+    /** Tells the retry topics whose messages no other master can take. */
+    public void setOwnRetryTopics(Predicate<String> topics) {
+        ownRetryTopics = topics;
     }
 
     /** Why {@link #brokerPermission} has no write bit. */

@@ -77,7 +77,8 @@ public final class RetryRules {
      * attempts are used up.
      *
      * <p>Orderly consumers do that only when all attempts are used up, and don't count the last
-     * one. They are known by the locks that they hold on queues of the topic.
+     * one. They are known by the locks that they hold on queues of the topic, or of the retry
+     * topic, since they may give a message to a master that lacks its topic.
      *
      * @param originTopic where the message comes from
      */
@@ -88,7 +89,9 @@ public final class RetryRules {
         int limit = limit(group, header.maxReconsumeTimes());
         boolean isDead =
                 header.reconsumeTimes() > limit
-                        || header.reconsumeTimes() == limit && locks.isLocked(name, originTopic);
+                        || header.reconsumeTimes() == limit
+                                && (locks.isLocked(name, originTopic)
+                                        || locks.isLocked(name, header.topic()));
         return isDead ? header.to(GroupName.deadLetterTopic(name), 0) : header;
     }
 

@@ -127,7 +127,10 @@ class RegistrationBody {
     }
 
     private TopicConfig permitted(TopicConfig topic) {
-        int brokerPermission = live.brokerPermission();
+        int brokerPermission =
+                live.keepsOpen(topic.topicName())
+                        ? QueuePermission.READ_WRITE
+                        : live.brokerPermission();
         if (topics.isReadOnlyInRoutes()) {
             brokerPermission &= ~QueuePermission.WRITE;
         }

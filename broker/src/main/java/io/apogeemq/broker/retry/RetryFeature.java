@@ -26,6 +26,9 @@ public final class RetryFeature {
                                 new SendBackProcessor(
                                         core, delays.deliveries().copier(), broadcasts));
         host.serve(CONSUMER_SEND_MSG_BACK, sendBack, SendBackProcessor.PERMISSION, IO, MASTER);
+        if (host.isMaster()) {
+            new ClosedMasterRetries(host, core.topics().configs()).watch();
+        }
     }
 
     /** The name of a POP retry topic does not show where the group's name ends. */

@@ -143,7 +143,10 @@ public final class SendBackProcessor implements RequestProcessor {
             reply.succeed();
             return;
         }
-        requireWritableBroker(Forwarded.language(request));
+        LanguageCode client = Forwarded.language(request);
+        if (!live.isClosedBySetting()) { // else it depends on what becomes of the message
+            requireWritableBroker(client);
+        }
         ackPolicy.requireReplicas();
         SubscriptionGroupConfig group = rules.group(asked.group(), reply);
         Optional<MappedSlice> found = store.message(asked.offset());
@@ -155,10 +158,10 @@ public final class SendBackProcessor implements RequestProcessor {
                     FETCH_PATIENCE,
                     slow,
                     reply,
-                    () -> sendBack(fetched.join(), asked, group, reply, null),
+                    () -> sendBack(fetched.join(), asked, group, client, reply, null),
                     () -> Reads.failAsLate(reply));
         } else {
-            sendBack(found, asked, group, reply, mayBlock ? null : request);
+            sendBack(found, asked, group, client, reply, mayBlock ? null : request);
         }
     }
 
@@ -188,6 +191,7 @@ public final class SendBackProcessor implements RequestProcessor {
             Optional<MappedSlice> found,
             ConsumerSendMsgBackRequestHeader asked,
             SubscriptionGroupConfig group,
+            LanguageCode client,
             Reply reply,
             RemotingCommand onIoThread) {
         boolean mayBlock = onIoThread == null;
@@ -211,6 +215,9 @@ public final class SendBackProcessor implements RequestProcessor {
             Optional<Copy> retry = isDead ? Optional.empty() : retry(message, group, asked);
             TopicConfig target =
                     retry.isEmpty() ? Returns.deadLetterTopic(group) : Returns.retryTopic(group);
+            if (retry.isPresent() && !live.keepsOpen(target.topicName())) {
+                requireWritableBroker(client);
+            }
             if (topics.find(target.topicName()).isEmpty()) {
                 if (!mayBlock) {
                     continueSlowly(onIoThread, reply);
@@ -264,7 +271,10 @@ public final class SendBackProcessor implements RequestProcessor {
     }
 
     private void requireWritableBroker(LanguageCode client) {
-        boolean isExempt = !isStandby && ClientQuirk.GIVES_UP_SEND_BACK.appliesTo(client);
+        boolean isExempt =
+                (!isStandby && ClientQuirk.GIVES_UP_SEND_BACK.appliesTo(client))
+                        || (live.isClosedBySetting()
+                                && ClientQuirk.RETRIES_AT_ONE_MASTER.appliesTo(client));
         if (!isExempt && !QueuePermission.isWritable(live.brokerPermission())) {
             throw new RequestRefused(
                     ResponseCode.NO_PERMISSION,

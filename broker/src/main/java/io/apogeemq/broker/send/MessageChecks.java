@@ -78,13 +78,18 @@ final class MessageChecks {
      * @param onAdminThread takes the send once that topic is durable
      */
     boolean check(Send send, RequestProcessor onAdminThread) {
-        requireWritableBroker(send.header.topic());
+        boolean mayBeDeadLetter =
+                live.isClosedBySetting() && TopicName.isRetry(send.header.topic());
+        if (!mayBeDeadLetter) {
+            requireWritableBroker(send.header.topic());
+        }
         acks.requireReplicas();
         requireOpenToClients(send.header.topic());
         if (TopicName.isRetry(send.header.topic())) {
             requireLegalName(send.header.topic());
             requireReader(send);
             send.header = retries.redirected(send.header, originTopic(send.request), send.reply);
+            requireWritableBroker(send.header.topic());
         }
         send.topic = topics.find(send.header.topic()).orElse(null);
         if (send.topic == null) {
@@ -174,7 +179,11 @@ final class MessageChecks {
 
     /** A topic that a send created in the grace could stay without a writable queue. */
     private void requireWritableBroker(String topic) {
-        if (QueuePermission.isWritable(live.brokerPermission())) {
+        if (QueuePermission.isWritable(live.brokerPermission())
+                || live.keepsOpen(topic)
+                || (live.isClosedBySetting()
+                        && TopicName.isDeadLetter(topic)
+                        && retries.hasGroup(topic))) {
             return;
         }
         if (!live.isInSendGrace() || topics.find(topic).filter(it -> !it.order()).isEmpty()) {

@@ -296,9 +296,14 @@ public final class TopicConfigs extends StateTable {
     public void setReadOnlyInRoutes(boolean isReadOnly) {
         if (isReadOnly != isReadOnlyInRoutes) {
             isReadOnlyInRoutes = isReadOnly;
-            renewVersion();
-            listeners.forEach(TopicChangeListener::onRoutesChanged);
+            renewRoutes();
         }
+    }
+
+    /** Has all topics registered again, because their routes change and their settings don't. */
+    public void renewRoutes() {
+        renewVersion();
+        listeners.forEach(TopicChangeListener::onRoutesChanged);
     }
 
     private void nextVersion(long epoch) {

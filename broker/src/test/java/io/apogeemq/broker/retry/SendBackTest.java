@@ -1,7 +1,6 @@
 package io.apogeemq.broker.retry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
@@ -17,10 +16,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.ForeignRequests;
-import io.apogeemq.remoting.command.LanguageCode;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
@@ -89,36 +85,6 @@ class SendBackTest {
         broker.call(SEND_BACK, back("Impatient", message, "", -1, 16));
 
         assertEquals(1, broker.pullStored("%DLQ%Impatient", 0, 0).messages().size());
-    }
-
-    @Test
-    void aBrokerThatIsClosedForSendsLosesNoMessageOfGoOrCpp(@TempDir Path other) {
-        try (var closed = new BrokerFixture(other, "messageDelayLevel=0s")) {
-            closed.createTopic("Orders", 1, 6);
-            closed.send("Orders", 0);
-            var back = back("G", closed.pullStored("Orders", 0, 0).messages().get(0), "", 0, 16);
-            closed.call(
-                    RemotingCommand.request(
-                            RequestCode.UPDATE_BROKER_CONFIG,
-                            CommandHeader.EMPTY,
-                            bytes("brokerPermission=4")));
-
-            var ofGo = closed.callAsync(ForeignRequests.from(LanguageCode.GO, SEND_BACK, back));
-            Answer ofJava = closed.call(SEND_BACK, back);
-            Answer ofCpp = closed.call(ForeignRequests.from(LanguageCode.CPP, SEND_BACK, back));
-
-            assertEquals(ResponseCode.NO_PERMISSION, ofJava.code());
-            assertEquals(ResponseCode.SUCCESS, ofCpp.code());
-            assertEquals(1, closed.pullStored("%RETRY%G", 0, 0).messages().size());
-            assertFalse(ofGo.isDone());
-
-            CommandHeader relayed =
-                    out -> {
-                        back.write(out);
-                        out.put(Forwarded.LANGUAGE, LanguageCode.CPP.code());
-                    };
-            assertEquals(ResponseCode.SUCCESS, closed.call(SEND_BACK, relayed).code());
-        }
     }
 
     @Test

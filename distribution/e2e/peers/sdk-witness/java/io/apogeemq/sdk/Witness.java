@@ -37,6 +37,8 @@ public final class Witness {
                     entry("push", ReceiveScenarios::pushWithRetries),
                     entry("fifo", ReceiveScenarios::fifo),
                     entry("steps", ReceiveScenarios::steps),
+                    entry("backlog-push", BacklogScenarios::push),
+                    entry("backlog-simple", BacklogScenarios::simple),
                     entry("priorities", ReceiveScenarios::priorities),
                     entry("keys-push", KeyScenarios::push),
                     entry("keys-simple", KeyScenarios::simple),

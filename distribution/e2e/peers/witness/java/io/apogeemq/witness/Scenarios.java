@@ -74,6 +74,7 @@ final class Scenarios {
         BY_NAME.put("trace-listed", bench -> TraceScenarios.write(bench.withFixedNames("traced-")));
         BY_NAME.put("tool", AccessScenarios::tool);
         BY_NAME.put("members", MembersScenario::run);
+        BY_NAME.put("backlog", BacklogScenario::run);
         BY_NAME.put("instance", InstanceScenario::run);
         BY_NAME.put("rebalance", new RebalanceScenario());
         BY_NAME.put("endure", new EnduranceScenario());

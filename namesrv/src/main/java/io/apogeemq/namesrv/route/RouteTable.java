@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.route;
 
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.namesrv.route.RegistryStatus.BrokerName;
 import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import io.apogeemq.remoting.protocol.inspect.WaitingBroker;
@@ -387,6 +388,7 @@ public final class RouteTable {
 
     private boolean hasWritableTopic(String brokerName) {
         return placed.of(brokerName).stream()
+                .filter(topic -> !TopicName.isRetry(topic)) // a closed master may keep these open
                 .flatMap(topic -> snapshot.topics().find(topic).stream())
                 .flatMap(topic -> topic.on(brokerName).stream())
                 .anyMatch(it -> QueuePermission.isWritable(it.queues().perm()));

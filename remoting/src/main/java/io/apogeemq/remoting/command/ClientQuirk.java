@@ -20,6 +20,9 @@ public enum ClientQuirk {
      */
     TAKES_REFUSED_SEND_BACK_AS_DONE(LanguageCode.GO),
 
+    /** It takes a failed message to no other master, so one that {@code brokerPermission} has closed still takes it. */
+    RETRIES_AT_ONE_MASTER(LanguageCode.GO),
+
     /** It drops its queues if the list of members is refused, and keeps them after a timeout. So it gets no refusal. */
     TAKES_REFUSED_MEMBERS_AS_NONE(LanguageCode.GO),
 
