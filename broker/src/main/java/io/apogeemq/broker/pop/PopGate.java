@@ -21,6 +21,7 @@ import io.apogeemq.common.group.KeyOrder;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -79,6 +80,7 @@ final class PopGate {
     private final PopTopics popped;
     private final BroadcastFeature broadcasts;
     private final RefusalCounts refusals;
+    private final int port;
     private final LogThrottle warnings;
     private final LongAdder atLimit = new LongAdder();
     private final Map<Connection, Map<String, Prefetcher>> prefetchers =
@@ -100,6 +102,7 @@ final class PopGate {
         this.quotas = quotas;
         this.popped = popped;
         this.refusals = host.machine().watch().refusals();
+        this.port = HostAndPort.portOf(host.identity().address());
         this.warnings = new LogThrottle(Duration.ofMinutes(1), host.clock());
         this.limits = Limits.of(host.live().values());
         this.choice = Ranking.of(host.live().values(), groups.configs());
@@ -299,6 +302,7 @@ final class PopGate {
         // The pop is answered like one of an empty topic, so no other count sees it.
         refusals.count(
                 Refused.Subject.of(Refused.Stake.PROGRESS, "POP_MESSAGE", "TOO_MANY_LEASES")
+                        .at(port)
                         .naming(topic.topic(), ClientGroup.parentOf(topic.group()), ""),
                 topic.payer().owner(),
                 "too many messages are not acknowledged; acknowledge them, or raise maxPopLeasesPerGroup, maxPopLeases or -Xmx");

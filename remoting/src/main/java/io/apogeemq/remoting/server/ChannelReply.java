@@ -213,7 +213,8 @@ final class ChannelReply implements Reply {
                             ResponseCode.nameOf(response.code()),
                             names.topic(),
                             names.group(),
-                            rights.user()),
+                            rights.user(),
+                            connection.localPort()),
                     isForwarded ? names.forwardedFor() + " via " + peer : peer,
                     response.remark());
         }

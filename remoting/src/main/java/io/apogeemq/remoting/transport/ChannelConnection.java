@@ -119,6 +119,11 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         return remoteAddress;
     }
 
+    /** 0 if the channel has none. */
+    public int localPort() {
+        return channel.localAddress() instanceof InetSocketAddress it ? it.getPort() : 0;
+    }
+
     @Override
     public boolean isEncrypted() {
         return TlsStarted.isOn(channel);

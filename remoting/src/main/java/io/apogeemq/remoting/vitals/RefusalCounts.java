@@ -54,7 +54,8 @@ public final class RefusalCounts {
                         subject.reason(),
                         cut(subject.topic()),
                         cut(subject.group()),
-                        cut(subject.user()));
+                        cut(subject.user()),
+                        subject.port());
         if (table.size() >= NAMED_ROWS && !table.containsKey(key)) {
             key = key.naming("", "", "");
         }

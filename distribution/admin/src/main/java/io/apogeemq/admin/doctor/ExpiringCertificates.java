@@ -36,7 +36,7 @@ final class ExpiringCertificates implements Check {
             for (var file : server.getValue().nextStart().expiryMillis().entrySet()) {
                 if (!file.getValue().equals(served.get(server.getKey()))) {
                     finding(
-                                    server.getKey(),
+                                    cluster.vitals().processOf(server.getValue()),
                                     file.getValue() - cluster.nowMillis(),
                                     "file",
                                     "file-expired")

@@ -12,7 +12,10 @@ final class FailingRestarts implements Check {
         for (var server : cluster.vitals().ofProcesses().entrySet()) {
             for (String problem : server.getValue().nextStart().problems()) {
                 findings.add(
-                        Finding.of(Kind.RESTART_WOULD_FAIL, Severity.WARNING, server.getKey())
+                        Finding.of(
+                                        Kind.RESTART_WOULD_FAIL,
+                                        Severity.WARNING,
+                                        cluster.vitals().processOf(server.getValue()))
                                 .text("problem", problem));
             }
         }

@@ -14,9 +14,9 @@ final class IncompleteCertificates implements Check {
     public void run(ClusterFacts cluster, Findings findings) {
         for (var server : cluster.vitals().ofProcesses().entrySet()) {
             Vitals.NextStart files = server.getValue().nextStart();
-            files.withoutName().forEach(it -> findings.add(finding(server.getKey(), it)));
-            files.withoutRoot()
-                    .forEach(it -> findings.add(finding(server.getKey(), it).variant("root")));
+            About process = cluster.vitals().processOf(server.getValue());
+            files.withoutName().forEach(it -> findings.add(finding(process, it)));
+            files.withoutRoot().forEach(it -> findings.add(finding(process, it).variant("root")));
         }
     }
 

@@ -15,13 +15,14 @@ record RefusedRequests(Duration patience) implements Check {
     public void run(ClusterFacts cluster, Findings findings) {
         cluster.vitals()
                 .ofProcesses()
-                .forEach((server, vitals) -> report(server, vitals, findings));
+                .values()
+                .forEach(vitals -> report(cluster.vitals(), vitals, findings));
     }
 
-    private void report(About server, Vitals vitals, Findings findings) {
+    private void report(VitalFacts servers, Vitals vitals, Findings findings) {
         for (Refused row : vitals.refusals()) {
             if (row.isNotable(patience)) {
-                findings.add(finding(server, row));
+                findings.add(finding(servers.serverAt(vitals, row.subject().port()), row));
             }
         }
     }

@@ -40,7 +40,9 @@ final class UnwellServers implements Check {
         Set<List<String>> tasks = new HashSet<>();
         cluster.vitals()
                 .ofServers()
-                .forEach((server, vitals) -> examine(server, vitals, tasks, findings));
+                .forEach(
+                        (server, vitals) ->
+                                examine(cluster.vitals(), server, vitals, tasks, findings));
         List<Vitals.Gateway> gateways = cluster.vitals().gateways();
         Set<String> reported = new HashSet<>();
         for (Vitals.Gateway gateway : gateways) {
@@ -87,7 +89,11 @@ final class UnwellServers implements Check {
 
     /** @param tasks those that are reported: all servers of a process list the tasks that they share */
     private static void examine(
-            About server, Vitals vitals, Set<List<String>> tasks, Findings findings) {
+            VitalFacts all,
+            About server,
+            Vitals vitals,
+            Set<List<String>> tasks,
+            Findings findings) {
         if (!vitals.alive()) {
             findings.add(
                     Finding.of(Kind.SERVER_UNWELL, Severity.CRITICAL, server)
@@ -99,7 +105,7 @@ final class UnwellServers implements Check {
             if (!findings.hasAny(CAUSES.getOrDefault(task.getKey(), Set.of()), server)
                     && tasks.add(List.of(vitals.process(), task.getKey(), task.getValue()))) {
                 findings.add(
-                        warning(server, "task")
+                        warning(all.ownerOfTask(server, vitals, task.getKey()), "task")
                                 .text("task", task.getKey())
                                 .text("problem", task.getValue()));
             }

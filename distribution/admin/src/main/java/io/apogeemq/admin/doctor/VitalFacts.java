@@ -2,6 +2,7 @@ package io.apogeemq.admin.doctor;
 
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.protocol.inspect.Vitals;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -34,6 +35,38 @@ record VitalFacts(Map<About, Asked<Vitals.Report>> reports) {
         Map<About, Vitals> all = ofServers();
         all.values().removeIf(it -> !seen.add(it.process()));
         return all;
+    }
+
+    /** For what concerns a whole process: its one broker or server, or else its host. */
+    About processOf(Vitals vitals) {
+        List<About> servers = serversOf(vitals);
+        return servers.stream().filter(it -> !it.brokerName().isEmpty()).count() > 1
+                ? About.server(HostAndPort.hostOf(servers.get(0).address()))
+                : servers.get(0);
+    }
+
+    /** The server of a process that listens on this port, or else the process. */
+    About serverAt(Vitals vitals, int port) {
+        return serversOf(vitals).stream()
+                .filter(it -> it.address().endsWith(":" + port))
+                .findFirst()
+                .orElseGet(() -> processOf(vitals));
+    }
+
+    /** All servers of a process list the tasks that they share. */
+    About ownerOfTask(About server, Vitals vitals, String task) {
+        boolean isShared =
+                ofServers().values().stream()
+                        .filter(it -> it.process().equals(vitals.process()))
+                        .allMatch(it -> it.failingTasks().containsKey(task));
+        return isShared ? processOf(vitals) : server;
+    }
+
+    private List<About> serversOf(Vitals vitals) {
+        return ofServers().entrySet().stream()
+                .filter(it -> it.getValue().process().equals(vitals.process()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /** The latest word of each gateway to any broker, the newest first. */

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.admin.doctor.Doctor;
 import io.apogeemq.admin.explain.ConsumerExplainer;
+import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Kind;
@@ -89,6 +90,20 @@ class OutcomesTest {
                 "127.0.0.1",
                 "group P");
         assertSays(warning("requests-refused", "Old"), "TOPIC_NOT_EXIST");
+    }
+
+    @Test
+    void aFindingNamesOnlyTheBrokerOfAProcessThatItConcerns() {
+        servers.start("a", "brokerName=a");
+        String b = servers.start("b", "brokerName=b", "maxMessageSize=2000").address();
+        patient.createTopic("Orders", 1, "b");
+        for (int i = 0; i < 20; i++) {
+            assertThrows(MqException.class, () -> patient.send("Orders", "x".repeat(3000)));
+            servers.loops().watch().refusals().countSurplusConnection(null);
+        }
+
+        assertEquals(About.broker("b", b), warning("requests-refused", "Orders").about());
+        assertEquals(About.server("127.0.0.1"), warning("requests-refused", "TOO_MANY").about());
     }
 
     @Test

@@ -34,21 +34,40 @@ public record Refused(
         NOTHING
     }
 
-    /** What refusals have in common that are counted together. */
+    /**
+     * What refusals have in common that are counted together.
+     *
+     * @param port tells the servers of a process apart; 0 if it is unknown, or the whole process has refused
+     */
     public record Subject(
             Stake stake,
             String request,
             String reason,
             @Wire.Sparse String topic,
             @Wire.Sparse String group,
-            @Wire.Sparse String user)
+            @Wire.Sparse String user,
+            @Wire.Sparse int port)
             implements BoundBody {
+        public Subject(
+                Stake stake,
+                String request,
+                String reason,
+                String topic,
+                String group,
+                String user) {
+            this(stake, request, reason, topic, group, user, 0);
+        }
+
         public static Subject of(Stake stake, String request, String reason) {
             return new Subject(stake, request, reason, "", "", "");
         }
 
         public Subject naming(String topic, String group, String user) {
-            return new Subject(stake, request, reason, topic, group, user);
+            return new Subject(stake, request, reason, topic, group, user, port);
+        }
+
+        public Subject at(int port) {
+            return new Subject(stake, request, reason, topic, group, user, port);
         }
     }
 
