@@ -1,6 +1,7 @@
 package io.apogeemq.admin.metadata;
 
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.operation.TopicSpread;
 import io.apogeemq.admin.operation.UserEdit;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Inspections;
@@ -35,6 +36,7 @@ final class ApplyPlan {
     private final Declarations file;
     private final String signer;
     private final ImportPlan tables;
+    private final TopicSpread spread;
     private final Map<String, UserPlan> users = new LinkedHashMap<>(); // by address
     private final Map<String, SettingsPlan> settings = new LinkedHashMap<>(); // by set
 
@@ -62,6 +64,7 @@ final class ApplyPlan {
         file.groups().forEach(this::plan);
         file.modes().forEach(tables::plan);
         tables.letSettingsFollowTopics(file.modes());
+        spread = tables.letGroupsFollowTopics(admin, sets.size() > 1);
         for (ReplicaSet set : sets) {
             var plan = new UserPlan(admin.users(), set.address(), file.users(), signer);
             plan.notes().forEach(tables::note);
@@ -200,6 +203,7 @@ final class ApplyPlan {
         if (!users.containsKey(address)) {
             return; // a slave
         }
+        spread.bringTo(address, warnings);
         List<Setting> inherited = tables.inheritedBy(address);
         if (!inherited.isEmpty()) {
             admin.growth().putSettings(address, inherited);

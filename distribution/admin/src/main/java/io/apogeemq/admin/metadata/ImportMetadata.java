@@ -5,6 +5,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
+import io.apogeemq.admin.operation.TopicSpread;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,12 +48,14 @@ public final class ImportMetadata {
             present.put(address, Metadata.of(call.admin(), address));
         }
         var plan = new ImportPlan(wanted, present);
+        TopicSpread spread = plan.letGroupsFollowTopics(call.admin(), call.hasNameServers());
         plan.notes().forEach(call::warn);
         boolean isDryRun = call.arguments().has("dryRun");
         Set<String> reached = new HashSet<>();
         targets.each(
                 address -> {
                     if (!isDryRun) {
+                        spread.bringTo(address, call::warn);
                         plan.of(address).applyTo(call.admin(), address);
                     }
                     reached.add(address);

@@ -1,5 +1,7 @@
 package io.apogeemq.admin.metadata;
 
+import io.apogeemq.admin.operation.TopicSpread;
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
@@ -253,6 +255,22 @@ final class ImportPlan {
                 }
             }
         }
+    }
+
+    /** A master that gets a topic also gets its groups. Call it last. */
+    TopicSpread letGroupsFollowTopics(AdminClient admin, boolean hasNameServers) {
+        var spread = new TopicSpread(admin, hasNameServers, this::note);
+        for (String address : present.keySet()) {
+            topics.get(address).keySet().stream()
+                    .filter(it -> !present.get(address).topics().containsKey(it))
+                    .forEach(it -> spread.add(address, it));
+            for (String group : spread.groupsFor(address)) {
+                if (!groups.get(address).containsKey(group)) {
+                    changes.add(new Change(address, "create", "group", group, "follows its topic"));
+                }
+            }
+        }
+        return spread;
     }
 
     /** Send these before the topics: a later run would not repeat them for a topic that exists. */

@@ -6,6 +6,7 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.operation.GroupEdit;
+import io.apogeemq.admin.operation.TopicSpread;
 import io.apogeemq.admin.topic.TopicUpdate;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -65,6 +66,7 @@ public final class UpdateLists {
         var file = new MetadataFile(call.arguments().require("filename"), call::warn);
         Metadata wanted = reader.apply(file);
         Targets targets = Targets.of(call);
+        var spread = new TopicSpread(call.admin(), call.hasNameServers(), call::warn);
         Map<String, SortedMap<String, TopicConfig>> topics = new HashMap<>();
         Map<String, SortedMap<String, SubscriptionGroupConfig>> groups = new HashMap<>();
         for (String address : targets.addresses()) {
@@ -75,7 +77,7 @@ public final class UpdateLists {
                 .forEach(
                         (name, topic) ->
                                 update(topic, file.row(name))
-                                        .plan(call, targets.addresses())
+                                        .plan(call, targets.addresses(), spread)
                                         .forEach(
                                                 (address, sent) ->
                                                         topics.get(address).put(name, sent)));
@@ -105,6 +107,7 @@ public final class UpdateLists {
                         });
         targets.each(
                 address -> {
+                    spread.bringTo(address, call::warn);
                     BrokerContents broker = call.admin().cluster().contents(address);
                     if (!topics.get(address).isEmpty()) {
                         broker.updateTopics(List.copyOf(topics.get(address).values()));

@@ -6,6 +6,7 @@ import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.operation.AttributeChanges;
 import io.apogeemq.admin.operation.GroupEdit;
 import io.apogeemq.admin.operation.Placement;
+import io.apogeemq.admin.operation.TopicSpread;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.ShellQuoting;
@@ -35,8 +36,18 @@ public record TopicUpdate(
         Map<String, String> attributes,
         boolean maySpread) {
     /** What to send to each of these masters, with changes for attributes. It changes nothing itself. */
-    public Map<String, TopicConfig> plan(Invocation call, List<String> addresses) {
+    public Map<String, TopicConfig> plan(
+            Invocation call, List<String> addresses, TopicSpread spread) {
         Map<String, TopicConfig> present = present(call.admin(), addresses);
+        Map<String, TopicConfig> plan = configs(call, addresses, present);
+        plan.keySet().stream()
+                .filter(it -> !present.containsKey(it))
+                .forEach(it -> spread.add(it, fresh.topicName()));
+        return plan;
+    }
+
+    private Map<String, TopicConfig> configs(
+            Invocation call, List<String> addresses, Map<String, TopicConfig> present) {
         boolean isOneBroker = call.arguments().has("brokerAddr");
         Map<String, TopicConfig> models =
                 present.isEmpty() && isOneBroker ? elsewhere(call, addresses.get(0)) : present;

@@ -9,6 +9,7 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.operation.AttributeChanges;
+import io.apogeemq.admin.operation.TopicSpread;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.common.topic.QueuePermission;
@@ -64,7 +65,8 @@ public final class UpdateTopic {
             call.warn(Retention.RESERVE_TIME_WARNING);
         }
         Targets targets = Targets.of(call);
-        Map<String, TopicConfig> plan = update.plan(call, targets.addresses());
+        var spread = new TopicSpread(call.admin(), call.hasNameServers(), call::warn);
+        Map<String, TopicConfig> plan = update.plan(call, targets.addresses(), spread);
         TopicConfig first = plan.values().iterator().next();
         // Producers take the queues from the order configuration, so it follows their number.
         boolean hasOrder =
@@ -75,6 +77,7 @@ public final class UpdateTopic {
         targets.retain(plan.keySet());
         targets.each(
                 address -> {
+                    spread.bringTo(address, call::warn);
                     TopicConfig wanted = plan.get(address);
                     call.admin()
                             .topics()
