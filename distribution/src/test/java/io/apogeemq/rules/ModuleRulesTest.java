@@ -227,6 +227,7 @@ class ModuleRulesTest {
             "io.apogeemq.admin.explain",
             "io.apogeemq.admin.finding",
             "io.apogeemq.admin.census",
+            "io.apogeemq.admin.lag",
             "io.apogeemq.admin.fanout"
         };
         noClasses()

@@ -3,6 +3,7 @@ package io.apogeemq.admin.census;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.util.HashMap;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
  * @param lags by group
  */
 public record BrokerBacklog(
-        String address, Map<String, GroupSummary> groups, Map<String, List<TopicLag>> lags) {
+        BrokerNode broker, Map<String, GroupSummary> groups, Map<String, List<TopicLag>> lags) {
     /** Up to so many rows, single questions are cheap, and they need fewer rights. */
     private static final int FEW_ROWS = 50;
 
@@ -28,25 +29,28 @@ public record BrokerBacklog(
         if (rows <= FEW_ROWS) {
             return Optional.empty();
         }
-        Map<String, String> bySet = new TreeMap<>();
-        admin.cluster().brokers().forEach(it -> bySet.putIfAbsent(it.brokerName(), it.address()));
+        Map<String, BrokerNode> bySet = new TreeMap<>();
+        admin.cluster().brokers().forEach(it -> bySet.putIfAbsent(it.brokerName(), it));
         List<BrokerBacklog> told =
                 fanout
-                        .each(List.copyOf(bySet.values()), it -> Asked.of(it, () -> ask(admin, it)))
+                        .each(
+                                List.copyOf(bySet.values()),
+                                it -> Asked.of(it.address(), () -> ask(admin, it)))
                         .stream()
                         .flatMap(it -> it.answer().stream())
                         .toList();
         return Optional.of(told).filter(it -> it.size() == bySet.size());
     }
 
-    private static BrokerBacklog ask(AdminClient admin, String address) {
+    private static BrokerBacklog ask(AdminClient admin, BrokerNode broker) {
+        String address = broker.address();
         Map<String, GroupSummary> groups = new HashMap<>();
         admin.backlog()
                 .summaries(address)
                 .orElse(List.of())
                 .forEach(it -> groups.put(it.group(), it));
         return new BrokerBacklog(
-                address,
+                broker,
                 groups,
                 admin.backlog().sumsOnBroker(address).stream()
                         .collect(Collectors.groupingBy(TopicLag::group)));
@@ -54,5 +58,13 @@ public record BrokerBacklog(
 
     public List<TopicLag> lagsOf(String group) {
         return lags.getOrDefault(group, List.of());
+    }
+
+    public String address() {
+        return broker.address();
+    }
+
+    public GroupSummaries summaries() {
+        return new GroupSummaries(broker, List.copyOf(groups.values()), false);
     }
 }

@@ -1,6 +1,9 @@
 package io.apogeemq.admin.census;
 
+import io.apogeemq.admin.lag.RouteGap;
+import io.apogeemq.admin.lag.RouteGaps;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
@@ -9,11 +12,13 @@ import io.apogeemq.remoting.protocol.lag.GroupSummary.Letters;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import io.apogeemq.remoting.protocol.lag.TopicShare;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -21,21 +26,57 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The consumer groups of one broker, ours or RocketMQ's, for the lists of the console and of mqadmin. Immutable. */
-public record GroupSummaries(List<GroupSummary> groups, boolean lacksDeadLetters) {
-    public static GroupSummaries ask(AdminClient admin, String address) {
+public record GroupSummaries(
+        BrokerNode broker, List<GroupSummary> groups, boolean lacksDeadLetters) {
+    public static GroupSummaries ask(AdminClient admin, BrokerNode broker) {
+        String address = broker.address();
         return admin.backlog()
                 .summaries(address)
-                .map(groups -> new GroupSummaries(groups, false))
-                .orElseGet(() -> new GroupSummaries(fromOffsets(admin, address), true));
+                .map(groups -> new GroupSummaries(broker, groups, false))
+                .orElseGet(() -> new GroupSummaries(broker, fromOffsets(admin, address), true));
+    }
+
+    /**
+     * What the lists of one broker of each replica set lack.
+     *
+     * @param complete the addresses of those that have their gaps already
+     */
+    public static List<RouteGap> gaps(
+            AdminClient admin,
+            List<GroupSummaries> brokers,
+            Set<String> complete,
+            Consumer<String> onProblem) {
+        List<GroupSummaries> open =
+                brokers.stream().filter(it -> !complete.contains(it.broker.address())).toList();
+        List<RouteGap> gaps = new ArrayList<>();
+        if (!open.isEmpty()) {
+            var finder =
+                    new RouteGaps(
+                            admin, brokers.stream().flatMap(it -> it.groups.stream()).toList());
+            for (GroupSummaries one : open) {
+                var found = finder.on(one.broker, one.groups, topic -> true);
+                found.answer()
+                        .ifPresentOrElse(
+                                gaps::addAll,
+                                () ->
+                                        onProblem.accept(
+                                                one.broker.brokerName() + ": " + found.problem()));
+            }
+        }
+        return gaps;
     }
 
     /** The sums of one broker of each replica set, sorted by name. */
     public static List<GroupSummary> merge(
-            AdminClient admin, List<GroupSummaries> brokers, Consumer<String> onProblem) {
+            AdminClient admin,
+            List<GroupSummaries> brokers,
+            List<RouteGap> gaps,
+            Consumer<String> onProblem) {
         SortedMap<String, GroupSummary> all = new TreeMap<>();
         for (GroupSummaries broker : brokers) {
             broker.groups.forEach(row -> all.merge(row.group(), row, GroupSummary::plus));
         }
+        gaps.forEach(it -> all.merge(it.lag().group(), it.summary(), GroupSummary::plus));
         if (brokers.stream().anyMatch(GroupSummaries::lacksDeadLetters)) {
             try {
                 countDeadLetters(admin, all);

@@ -2,6 +2,8 @@ package io.apogeemq.admin.doctor;
 
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.lag.RouteGap;
+import io.apogeemq.admin.lag.RouteGaps;
 import io.apogeemq.admin.output.BrokerRow;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.remoting.protocol.admin.SettingRows;
@@ -13,12 +15,16 @@ import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What one broker answered. Slaves are not asked for transactions. Immutable.
  *
  * @param declared the settings of its topics and groups, if there are masters to compare
  * @param groups of a master; empty inside if it is RocketMQ's
+ * @param gaps what those lack of the groups that other masters list
  */
 record BrokerFacts(
         BrokerNode node,
@@ -28,7 +34,45 @@ record BrokerFacts(
         Optional<Asked<OpenTransactionList>> transactions,
         Asked<BrokerInspection> inspection,
         Optional<Asked<List<Setting>>> declared,
-        Optional<Asked<Optional<List<GroupSummary>>>> groups) {
+        Optional<Asked<Optional<List<GroupSummary>>>> groups,
+        Optional<Asked<List<RouteGap>>> gaps) {
+    /** The declared settings name all its topics, so only a real gap costs a request. */
+    BrokerFacts withGaps(RouteGaps finder) {
+        Optional<Set<String>> topics =
+                declared.flatMap(Asked::answer)
+                        .map(
+                                all ->
+                                        all.stream()
+                                                .filter(it -> it.kind().equals(Setting.TOPIC))
+                                                .map(Setting::topic)
+                                                .collect(Collectors.toSet()));
+        var found =
+                toldGroups()
+                        .filter(any -> declared.filter(it -> !it.isSilent()).isPresent())
+                        .map(
+                                own ->
+                                        finder.on(
+                                                node,
+                                                own,
+                                                topic ->
+                                                        topics.isEmpty()
+                                                                || topics.get().contains(topic)));
+        return new BrokerFacts(
+                node,
+                status,
+                settings,
+                replication,
+                transactions,
+                inspection,
+                declared,
+                groups,
+                found);
+    }
+
+    /** To be added to its groups. */
+    Stream<GroupSummary> gapRows() {
+        return gaps.flatMap(Asked::answer).orElse(List.of()).stream().map(RouteGap::summary);
+    }
 
     About about() {
         return About.broker(node.brokerName(), node.address());

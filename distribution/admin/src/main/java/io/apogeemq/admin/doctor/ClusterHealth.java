@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The servers of a cluster at a glance. Immutable.
@@ -19,7 +20,7 @@ import java.util.TreeSet;
  * @param servers the nodes, or else the brokers
  * @param answering the brokers that answer, sorted by name and id
  * @param withoutMaster the replica sets of which no master answers
- * @param groups by address, of the masters that have told them
+ * @param groups by address, of the masters that have told them, and a further row for each gap
  */
 public record ClusterHealth(
         boolean isOfNodes,
@@ -63,7 +64,12 @@ public record ClusterHealth(
         servers.forEach(it -> it.leads().forEach(withoutMaster::remove));
         Map<String, List<GroupSummary>> groups = new HashMap<>();
         for (BrokerFacts broker : cluster.brokers()) {
-            broker.toldGroups().ifPresent(it -> groups.put(broker.node().address(), it));
+            broker.toldGroups()
+                    .ifPresent(
+                            it ->
+                                    groups.put(
+                                            broker.node().address(),
+                                            Stream.concat(it.stream(), broker.gapRows()).toList()));
         }
         return new ClusterHealth(
                 layout.isPresent(),

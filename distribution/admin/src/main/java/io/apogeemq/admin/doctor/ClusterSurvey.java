@@ -4,6 +4,7 @@ import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Registry;
+import io.apogeemq.admin.lag.RouteGaps;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
@@ -181,7 +182,7 @@ public final class ClusterSurvey {
         Topology topology = settledTopology();
         List<BrokerNode> nodes = topology.registry().brokers();
         boolean hasSeveral = nodes.stream().filter(BrokerNode::isMaster).count() > 1;
-        List<BrokerFacts> brokers =
+        List<BrokerFacts> told =
                 fanout.each(
                         nodes,
                         it ->
@@ -190,6 +191,13 @@ public final class ClusterSurvey {
                                         topology.settings().get(nodes.indexOf(it)),
                                         hasSeveral,
                                         speaksForItsSet(it, nodes)));
+        var gaps =
+                new RouteGaps(
+                        admin,
+                        told.stream()
+                                .flatMap(it -> it.toldGroups().orElse(List.of()).stream())
+                                .toList());
+        List<BrokerFacts> brokers = told.stream().map(it -> it.withGaps(gaps)).toList();
         var guards = new AccessSurvey(admin, inspections, fanout);
         List<AccessFacts> access = guards.access(topology, brokers);
         VitalFacts vitals = vitals(access);
@@ -375,7 +383,15 @@ public final class ClusterSurvey {
                         .filter(it -> hasOtherMasters)
                         .map(it -> it.then(() -> admin.growth().settings(address)));
         return new BrokerFacts(
-                node, status, settings, replication, transactions, inspection, declared, groups);
+                node,
+                status,
+                settings,
+                replication,
+                transactions,
+                inspection,
+                declared,
+                groups,
+                Optional.empty());
     }
 
     private StatusRows status(AdminClient asker, String address) {

@@ -6,11 +6,13 @@ import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.SetAsideMessages;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.admin.lag.MissingGroup;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.Symptom;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Groups in which a master sees a symptom. */
@@ -27,8 +29,12 @@ final class TroubledGroups implements Check {
                         rows ->
                                 rows.forEach(
                                         it -> groups.merge(it.group(), it, GroupSummary::plus)));
+        for (BrokerFacts broker : cluster.brokers()) {
+            broker.gapRows().forEach(it -> groups.merge(it.group(), it, GroupSummary::plus));
+            reportMissing(broker, findings);
+        }
         groups.values().stream()
-                .filter(it -> !it.symptoms().isEmpty())
+                .filter(it -> worst(it).isPresent())
                 .sorted(Comparator.comparingLong(it -> -it.lag().behind()))
                 .forEach(it -> findings.add(finding(it)));
         SetAsideMessages.report(
@@ -38,9 +44,28 @@ final class TroubledGroups implements Check {
                 findings);
     }
 
+    private static void reportMissing(BrokerFacts broker, Findings findings) {
+        broker.gaps().ifPresent(it -> it.neededFor(Kind.GROUP_MISSING, findings));
+        Map<String, GroupSummary> missing = new TreeMap<>();
+        broker.gapRows()
+                .filter(it -> it.symptoms().contains(Symptom.MISSING))
+                .forEach(it -> missing.merge(it.group(), it, GroupSummary::plus));
+        missing.values().stream()
+                .sorted(Comparator.comparingLong(it -> -it.lag().behind()))
+                .map(
+                        it ->
+                                new MissingGroup(broker.node(), it.group())
+                                        .finding(it.topics(), it.lag().behind()))
+                .forEach(findings::add);
+    }
+
+    private static Optional<Symptom> worst(GroupSummary group) {
+        return group.symptoms().stream().filter(it -> it != Symptom.MISSING).findFirst();
+    }
+
     /** Only the members know whether a stalled queue is blocked, or waits for its turn. */
     private static Finding.Builder finding(GroupSummary group) {
-        Symptom worst = group.symptoms().get(0);
+        Symptom worst = worst(group).orElseThrow();
         if (worst == Symptom.NO_MEMBER) {
             return Finding.of(Kind.NO_MEMBER, Severity.WARNING, About.group(group.group()))
                     .variant("cluster")

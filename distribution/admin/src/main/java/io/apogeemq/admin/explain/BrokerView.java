@@ -14,6 +14,7 @@ import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What one broker knows about a group. Immutable.
@@ -31,6 +32,17 @@ record BrokerView(
 
     /** @param config empty if the broker doesn't have the group */
     record Rules(Optional<SubscriptionGroupConfig> config, Set<String> pausedTopics) {}
+
+    BrokerView withItsPartOf(List<TopicLag> more) {
+        Stream<TopicLag> own =
+                more.stream().filter(it -> it.brokerName().equals(node.brokerName()));
+        return new BrokerView(
+                node,
+                members,
+                lag.map(it -> Stream.concat(it.stream(), own).toList()),
+                rules,
+                inspection);
+    }
 
     Optional<ConsumerConnection> connected() {
         return members.answer().flatMap(it -> it);

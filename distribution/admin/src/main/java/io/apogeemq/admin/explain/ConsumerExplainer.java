@@ -31,6 +31,7 @@ public final class ConsumerExplainer {
     private static final List<Check> CHECKS =
             List.of(
                     new UnreachableBrokers(),
+                    new BrokersWithoutGroup(),
                     new NoMember(),
                     new Paused(),
                     new DisabledConsumption(),

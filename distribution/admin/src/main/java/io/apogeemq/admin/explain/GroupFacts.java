@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
  * @param stalls the queues that have stood still for longer than the patience
  * @param configs of topics that may need a change, by {@link #key}
  * @param plans of the brokers on which a topic is closed for reading, by broker name
+ * @param refusing the names of the brokers that lack the group, and won't create it
  */
 record GroupFacts(
         String name,
@@ -42,7 +44,8 @@ record GroupFacts(
         Map<String, Asked<ConsumerRunningInfo>> reports,
         List<StalledQueue> stalls,
         Map<String, TopicConfig> configs,
-        Map<String, List<GrowthPlan>> plans) {
+        Map<String, List<GrowthPlan>> plans,
+        Set<String> refusing) {
 
     static String key(String topic, String brokerName) {
         return topic + '@' + brokerName;

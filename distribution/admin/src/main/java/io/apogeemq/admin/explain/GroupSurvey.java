@@ -4,6 +4,8 @@ import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Registry;
+import io.apogeemq.admin.lag.GroupRoutes;
+import io.apogeemq.admin.lag.MissingGroup;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.admin.BrokerNode;
@@ -67,7 +69,7 @@ final class GroupSurvey {
         registry.brokers().forEach(it -> onePerName.putIfAbsent(it.brokerName(), it));
         List<BrokerView> all = fanout.each(List.copyOf(onePerName.values()), this::view);
         var routes = routes(registry.reachable().get(0), all);
-        List<BrokerView> brokers = concerned(all, routes.values());
+        List<BrokerView> brokers = overWholeRoutes(concerned(all, routes.values()));
         Map<String, Asked<ConsumerRunningInfo>> reports = reports(brokers);
         List<StalledQueue> stalls =
                 withMessages(new StallCauses(brokers, reports, patienceMillis).all());
@@ -79,7 +81,35 @@ final class GroupSurvey {
                 reports,
                 stalls,
                 configs(brokers, routes),
-                plans(brokers, routes.values()));
+                plans(brokers, routes.values()),
+                refusing(brokers, all));
+    }
+
+    /** Adds the lag on brokers that the group has not reached. */
+    private List<BrokerView> overWholeRoutes(List<BrokerView> brokers) {
+        var members = brokers.stream().flatMap(it -> it.connected().stream()).findFirst();
+        List<TopicLag> told = brokers.stream().flatMap(it -> it.lags().stream()).toList();
+        List<BrokerNode> deserted =
+                brokers.stream()
+                        .filter(it -> it.lag().answer().isPresent() && it.connected().isEmpty())
+                        .map(BrokerView::node)
+                        .toList();
+        // A user who may not count the topic there still learns of a missing group.
+        List<TopicLag> more =
+                new GroupRoutes(admin, deserted).beyond(group, members, told, problem -> {});
+        return brokers.stream().map(it -> it.withItsPartOf(more)).toList();
+    }
+
+    private Set<String> refusing(List<BrokerView> concerned, List<BrokerView> all) {
+        boolean exists = all.stream().anyMatch(it -> it.config().isPresent());
+        boolean hasMembers = all.stream().anyMatch(it -> it.connected().isPresent());
+        return concerned.stream()
+                .filter(it -> exists && it.rules().answer().isPresent())
+                .filter(it -> it.config().isEmpty() && it.connected().isEmpty())
+                .map(BrokerView::node)
+                .filter(it -> !MissingGroup.createsGroups(admin, it.address()).orElse(!hasMembers))
+                .map(BrokerNode::brokerName)
+                .collect(Collectors.toSet());
     }
 
     private BrokerView view(BrokerNode node) {

@@ -71,6 +71,7 @@ final class QueuesNotPulled implements Check {
     /** The members are connected to other brokers only, while messages for them wait here. */
     private static boolean isDeserted(GroupFacts group, GroupFacts.Placement at) {
         return at.broker().members().answer().filter(Optional::isEmpty).isPresent()
+                && !group.refusing().contains(at.queues().brokerName())
                 && group.subscriptions().containsKey(at.topic())
                 && at.broker()
                         .lag(at.topic())

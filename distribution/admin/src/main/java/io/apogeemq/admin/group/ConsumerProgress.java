@@ -6,7 +6,15 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.census.BrokerBacklog;
+import io.apogeemq.admin.census.GroupSummaries;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.lag.GroupRoutes;
+import io.apogeemq.admin.lag.MissingGroup;
+import io.apogeemq.admin.lag.RouteGap;
+import io.apogeemq.admin.operation.GroupEdit;
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Backlog;
+import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Groups;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
@@ -17,11 +25,13 @@ import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.LagReport;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Shows the lag of all groups, or of one group by queue.
@@ -53,7 +63,10 @@ public final class ConsumerProgress {
 
     private static void runOne(Invocation call, String group) {
         Groups groups = call.admin().groups();
-        LagReport report = report(call, group);
+        GroupRoutes routes = routes(call);
+        Optional<ConsumerConnection> members =
+                Asked.of(group, () -> groups.members(group)).answer().flatMap(it -> it);
+        LagReport report = report(call, routes, group, members);
         if (report.topics().isEmpty()) {
             Targets.warnOfGoneSets(call, call.arguments().text("cluster"));
             throw new CommandFailed(
@@ -71,18 +84,53 @@ public final class ConsumerProgress {
                         showsClients,
                         showsClients ? clientByQueue(call, groups, group) : Map.of());
         call.answer(lag, lag::print);
+        for (BrokerNode broker : routes.brokers()) {
+            boolean waits =
+                    report.topics().stream()
+                            .anyMatch(
+                                    it ->
+                                            it.brokerName().equals(broker.brokerName())
+                                                    && it.lag().behind() > 0);
+            if (waits && isRefused(call.admin(), broker.address(), group, members.isPresent())) {
+                call.warn(new MissingGroup(broker, group).warning());
+            }
+        }
     }
 
-    private static LagReport report(Invocation call, String group) {
+    private static boolean isRefused(
+            AdminClient admin, String address, String group, boolean hasMembers) {
+        return !Asked.of(address, () -> GroupEdit.exists(admin, address, group))
+                        .answer()
+                        .orElse(true)
+                && !MissingGroup.createsGroups(admin, address).orElse(!hasMembers);
+    }
+
+    private static GroupRoutes routes(Invocation call) {
+        var cluster = call.admin().cluster();
+        return new GroupRoutes(
+                call.admin(),
+                call.arguments().text("cluster").map(cluster::brokers).orElseGet(cluster::brokers));
+    }
+
+    private static LagReport report(
+            Invocation call,
+            GroupRoutes routes,
+            String group,
+            Optional<ConsumerConnection> members) {
         Backlog backlog = call.admin().backlog();
         Optional<String> topic = call.arguments().text("topicName");
         if (topic.isPresent()) {
             return backlog.ofGroup(group, topic.get());
         }
-        return call.arguments()
-                .text("cluster")
-                .map(cluster -> backlog.ofGroupInCluster(group, cluster))
-                .orElseGet(() -> backlog.ofGroup(group));
+        LagReport told =
+                call.arguments()
+                        .text("cluster")
+                        .map(cluster -> backlog.ofGroupInCluster(group, cluster))
+                        .orElseGet(() -> backlog.ofGroup(group));
+        List<TopicLag> rows = new ArrayList<>(told.topics());
+        rows.addAll(routes.beyond(group, members, told.topics(), call::warn));
+        rows.sort(Comparator.comparing(TopicLag::topic).thenComparing(TopicLag::brokerName));
+        return new LagReport(rows, told.consumeTps(), true);
     }
 
     /** Waiting retries count in the retry topic, whatever topic they came from. */
@@ -125,10 +173,23 @@ public final class ConsumerProgress {
                         ? List.of()
                         : BrokerBacklog.ofAll(call.admin(), call.fanout(), names.size())
                                 .orElse(List.of());
+        GroupRoutes routes = routes(call);
+        Map<String, List<RouteGap>> gaps =
+                GroupSummaries.gaps(
+                                call.admin(),
+                                brokers.stream().map(BrokerBacklog::summaries).toList(),
+                                Set.of(),
+                                call::warn)
+                        .stream()
+                        .collect(Collectors.groupingBy(it -> it.lag().group()));
         for (String group : names) {
             try {
                 boolean isListed = brokers.stream().anyMatch(it -> it.groups().containsKey(group));
-                rows.add(isListed ? listedRow(brokers, groups, group) : row(call, groups, group));
+                rows.add(
+                        isListed
+                                ? listedRow(
+                                        brokers, gaps.getOrDefault(group, List.of()), groups, group)
+                                : row(call, routes, group));
             } catch (MqException e) {
                 call.warn("group '" + group + "' skipped: " + e.getMessage());
             }
@@ -139,7 +200,7 @@ public final class ConsumerProgress {
 
     /** Only a group that has members takes a request, for their version and type. */
     private static GroupOverview.Row listedRow(
-            List<BrokerBacklog> brokers, Groups groups, String group) {
+            List<BrokerBacklog> brokers, List<RouteGap> gaps, Groups groups, String group) {
         Optional<ConsumerConnection> members = Optional.empty();
         List<TopicLag> lags = new ArrayList<>();
         double consumeTps = 0;
@@ -153,11 +214,13 @@ public final class ConsumerProgress {
                 }
             }
         }
+        lags.addAll(gaps.stream().filter(it -> !it.isAmong(lags)).map(RouteGap::lag).toList());
         return GroupOverview.Row.of(group, members, new LagReport(lags, consumeTps, true), true);
     }
 
-    private static GroupOverview.Row row(Invocation call, Groups groups, String group) {
+    private static GroupOverview.Row row(Invocation call, GroupRoutes routes, String group) {
+        Optional<ConsumerConnection> members = call.admin().groups().members(group);
         return GroupOverview.Row.of(
-                group, groups.members(group), report(call, group), hasRetries(call, group));
+                group, members, report(call, routes, group, members), hasRetries(call, group));
     }
 }

@@ -30,15 +30,15 @@ public record GroupTable(List<GroupSummary> groups, List<String> problems) {
     public static GroupTable ask(
             Invocation call, List<BrokerNode> brokers, Map<String, List<GroupSummary>> known) {
         AdminClient admin = call.admin();
-        Map<String, String> bySet = new TreeMap<>();
-        brokers.forEach(it -> bySet.putIfAbsent(it.brokerName(), it.address()));
+        Map<String, BrokerNode> bySet = new TreeMap<>();
+        brokers.forEach(it -> bySet.putIfAbsent(it.brokerName(), it));
         List<GroupSummaries> answers = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        Function<String, GroupSummaries> at =
-                address ->
-                        known.containsKey(address)
-                                ? new GroupSummaries(known.get(address), false)
-                                : GroupSummaries.ask(admin, address);
+        Function<BrokerNode, GroupSummaries> at =
+                it ->
+                        known.containsKey(it.address())
+                                ? new GroupSummaries(it, known.get(it.address()), false)
+                                : GroupSummaries.ask(admin, it);
         Function<String, Asked<GroupSummaries>> question =
                 set -> Asked.of(set, () -> at.apply(bySet.get(set)));
         for (var asked : call.fanout().each(List.copyOf(bySet.keySet()), question)) {
@@ -47,7 +47,8 @@ public record GroupTable(List<GroupSummary> groups, List<String> problems) {
                             answers::add,
                             () -> problems.add(asked.server() + ": " + asked.problem()));
         }
-        List<GroupSummary> groups = GroupSummaries.merge(admin, answers, problems::add);
+        var gaps = GroupSummaries.gaps(admin, answers, known.keySet(), problems::add);
+        List<GroupSummary> groups = GroupSummaries.merge(admin, answers, gaps, problems::add);
         return new GroupTable(groups, List.copyOf(problems));
     }
 
@@ -110,6 +111,7 @@ public record GroupTable(List<GroupSummary> groups, List<String> problems) {
         }
         if (!group.symptoms().isEmpty()) {
             return switch (group.symptoms().get(0)) {
+                case MISSING -> "missing";
                 case DISABLED -> "disabled";
                 case FAILING -> "failing";
                 case DUPLICATE_IDS, DIFFERENT_SUBSCRIPTIONS -> "conflicting";

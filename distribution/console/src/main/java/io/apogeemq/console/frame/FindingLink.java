@@ -54,7 +54,7 @@ public record FindingLink(String list, String name, String tab, Link link) {
                     QUEUE_LOCKED,
                     QUEUES_NOT_PULLED ->
                     "members";
-            case CONSUMPTION_DISABLED, OVER_QUOTA, MISSING_SETTINGS -> "settings";
+            case CONSUMPTION_DISABLED, GROUP_MISSING, OVER_QUOTA, MISSING_SETTINGS -> "settings";
             default -> "";
         };
     }

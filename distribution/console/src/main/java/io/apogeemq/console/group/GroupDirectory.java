@@ -2,6 +2,8 @@ package io.apogeemq.console.group;
 
 import io.apogeemq.admin.census.GroupSummaries;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.lag.GroupRoutes;
+import io.apogeemq.admin.lag.RouteGap;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.console.change.Changes;
 import io.apogeemq.console.frame.Cached;
@@ -11,21 +13,29 @@ import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.lag.Throughput;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * All groups of a cluster, read with a few requests to each broker.
  *
  * @param groups by name
+ * @param gaps the parts of their lag that no broker lists
  * @param clusters the names of those that have a broker
  * @param problems why brokers are missing
  * @param isDenied whether a broker does not let this user list groups
  */
 public record GroupDirectory(
-        List<GroupSummary> groups, List<String> clusters, List<String> problems, boolean isDenied) {
+        List<GroupSummary> groups,
+        List<RouteGap> gaps,
+        List<String> clusters,
+        List<String> problems,
+        boolean isDenied) {
 
     public GroupDirectory {
         groups = List.copyOf(groups);
@@ -35,12 +45,14 @@ public record GroupDirectory(
     /** Asks the master of each broker name, or else its first slave. */
     public static GroupDirectory read(AdminClient admin, Roster roster) {
         Lineup brokers = roster.all();
-        Answers<GroupSummaries> answers =
-                brokers.ask(broker -> GroupSummaries.ask(admin, broker.address()));
+        Answers<GroupSummaries> answers = brokers.ask(broker -> GroupSummaries.ask(admin, broker));
         List<String> problems = new ArrayList<>(answers.problems());
-        List<GroupSummary> groups = GroupSummaries.merge(admin, answers.values(), problems::add);
+        var gaps = GroupSummaries.gaps(admin, answers.values(), Set.of(), problems::add);
+        List<GroupSummary> groups =
+                GroupSummaries.merge(admin, answers.values(), gaps, problems::add);
         return new GroupDirectory(
                 groups,
+                gaps,
                 Changes.clusters(brokers),
                 problems,
                 answers.failures().values().stream().anyMatch(Asked::isDenial));
@@ -49,6 +61,37 @@ public record GroupDirectory(
     /** The directory, read again unless it has this group. */
     public static GroupDirectory having(Cached<GroupDirectory> directory, String group) {
         return directory.having(all -> all.isDenied() || all.find(group).isPresent());
+    }
+
+    /** Asks for the lag of a group by queue, over the whole routes of its topics. */
+    public Answers<List<TopicLag>> lagOf(AdminClient admin, Roster roster, String group) {
+        Lineup brokers = roster.all();
+        Answers<List<TopicLag>> told =
+                brokers.ask(it -> admin.backlog().onBroker(it.address(), group, "")).requireAny();
+        if (!isDenied && gaps.stream().noneMatch(it -> it.lag().group().equals(group))) {
+            return told;
+        }
+        Lineup answering = brokers.without(told.failures().keySet());
+        var members =
+                answering.ask(it -> admin.groups().members(it.address(), group)).values().stream()
+                        .flatMap(Optional::stream)
+                        .findFirst();
+        List<TopicLag> rows = told.values().stream().flatMap(List::stream).toList();
+        List<String> missing = new ArrayList<>(told.missing());
+        List<TopicLag> more =
+                new GroupRoutes(admin, answering.brokers())
+                        .beyond(group, members, rows, missing::add);
+        return new Answers<>(List.of(rows, more), told.failures(), missing);
+    }
+
+    /** What the brokers have told of the groups of a topic, and its gaps. */
+    public List<TopicLag> withGaps(String topic, List<TopicLag> told) {
+        return Stream.concat(
+                        told.stream(),
+                        gaps.stream()
+                                .filter(it -> it.lag().topic().equals(topic) && !it.isAmong(told))
+                                .map(RouteGap::lag))
+                .toList();
     }
 
     /** The messages that all groups consume in a second; absent unless every broker tells. */

@@ -171,10 +171,7 @@ public final class GroupPages {
         String group = query.group();
         GroupDirectory all = GroupDirectory.having(directory, group);
         GroupSummary listed = all.require(group);
-        Answers<List<TopicLag>> answers =
-                roster.all()
-                        .ask(broker -> admin.backlog().onBroker(broker.address(), group, ""))
-                        .requireAny();
+        Answers<List<TopicLag>> answers = all.lagOf(admin, roster, group);
         List<TopicLag> topics = answers.values().stream().flatMap(List::stream).toList();
         Lag lag = Lag.sum(topics.stream().map(TopicLag::lag));
         var current =

@@ -103,7 +103,14 @@ public final class TrendPages {
     private Charts topic(TopicQuery query) {
         String topic = query.topic();
         Answers<Part> parts = roster.of(topic).ask(it -> part(it.address(), topic)).requireAny();
-        List<TopicLag> lags = parts.values().stream().flatMap(it -> it.groups().stream()).toList();
+        List<TopicLag> lags =
+                directory
+                        .get()
+                        .withGaps(
+                                topic,
+                                parts.values().stream()
+                                        .flatMap(it -> it.groups().stream())
+                                        .toList());
         Point now =
                 Point.ofTopic(
                         System.currentTimeMillis(),
@@ -130,10 +137,7 @@ public final class TrendPages {
             Point now = Point.ofGroup(System.currentTimeMillis(), listed);
             return charts(groups, group, now, query.minutes(), all.problems());
         }
-        Answers<List<TopicLag>> lags =
-                roster.all()
-                        .ask(it -> admin.backlog().onBroker(it.address(), group, ""))
-                        .requireAny();
+        Answers<List<TopicLag>> lags = all.lagOf(admin, roster, group);
         Point now =
                 Point.ofGroup(
                         System.currentTimeMillis(),

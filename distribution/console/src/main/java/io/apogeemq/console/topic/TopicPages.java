@@ -191,9 +191,9 @@ public final class TopicPages {
     private Consumers consumers(Query query) {
         String topic = query.topic();
         var brokers = roster.of(topic).ask(it -> admin.backlog().onBroker(it.address(), "", topic));
+        List<TopicLag> told = brokers.values().stream().flatMap(List::stream).toList();
         SortedMap<String, List<TopicLag>> lags =
-                brokers.values().stream()
-                        .flatMap(List::stream)
+                groups.get().withGaps(topic, told).stream()
                         .collect(
                                 Collectors.groupingBy(
                                         TopicLag::group, TreeMap::new, Collectors.toList()));

@@ -2,6 +2,8 @@ package io.apogeemq.remoting.protocol.lag;
 
 /** What a broker sees to be wrong with a group, without asking its members. The worst come first. */
 public enum Symptom {
+    /** A broker of its topics lacks the group. Tools find that by comparing the brokers. */
+    MISSING,
     /** The group's settings forbid it to consume. */
     DISABLED,
     /** Nearly all that it gets comes back. */

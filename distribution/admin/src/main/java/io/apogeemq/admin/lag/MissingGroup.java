@@ -1,0 +1,43 @@
+package io.apogeemq.admin.lag;
+
+import io.apogeemq.admin.finding.About;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.error.ShellQuoting;
+import java.util.Collection;
+import java.util.Optional;
+
+/** A broker that has a topic of a group, and refuses its members because it lacks the group. Immutable. */
+public record MissingGroup(BrokerNode broker, String group) {
+    /** Whether a broker creates groups on their first use; empty if it does not tell this user. */
+    public static Optional<Boolean> createsGroups(AdminClient admin, String address) {
+        return Asked.of(address, () -> admin.cluster().brokerConfig(address))
+                .answer()
+                .map(it -> it.get("autoCreateSubscriptionGroup"))
+                .map(Boolean::valueOf);
+    }
+
+    /** With -c, the remedy copies the settings that the group has elsewhere. */
+    public Finding.Builder finding(Collection<String> topics, long behind) {
+        return Finding.of(
+                        Kind.GROUP_MISSING,
+                        behind > 0 ? Severity.CRITICAL : Severity.WARNING,
+                        About.group(group).onBroker(broker.brokerName(), broker.address()))
+                .names("topics", topics)
+                .count("behind", behind)
+                .command("updateSubGroup", "-c", broker.cluster(), "-g", group);
+    }
+
+    public String warning() {
+        return "broker '%s' lacks group '%s', so nothing is consumed there; use 'mqadmin updateSubGroup -c %s -g %s'"
+                .formatted(
+                        broker.brokerName(),
+                        group,
+                        ShellQuoting.nested(broker.cluster()),
+                        ShellQuoting.nested(group));
+    }
+}
