@@ -47,6 +47,9 @@ final class DefaultClientsScenario {
     private String run() throws Exception {
         if (Boolean.getBoolean("traffic.bySet")) {
             startBySet();
+        } else if (Boolean.getBoolean("traffic.ordered")) {
+            startPush("orderly", 1, "keyed");
+            sendByKey(producer("keyed"));
         } else {
             startEveryWay();
         }
@@ -85,14 +88,18 @@ final class DefaultClientsScenario {
                         ::build);
     }
 
-    private void startSenders() throws Exception {
-        Producer producer = producer("spread", "single", "keyed", "delayed", "halves");
-        repeat(producer, "sync", (body, key) -> message("spread", body).build());
-        diary.repeat("async", (body, key) -> producer.sendAsync(message("spread", body).build()));
+    private void sendByKey(Producer producer) {
         repeat(
                 producer,
                 "selector",
                 (body, key) -> message("keyed", body).setMessageGroup("key" + key).build());
+    }
+
+    private void startSenders() throws Exception {
+        Producer producer = producer("spread", "single", "keyed", "delayed", "halves");
+        repeat(producer, "sync", (body, key) -> message("spread", body).build());
+        diary.repeat("async", (body, key) -> producer.sendAsync(message("spread", body).build()));
+        sendByKey(producer);
         repeat(producer, "oneSet", (body, key) -> message("single", body).build());
         repeat(
                 producer,

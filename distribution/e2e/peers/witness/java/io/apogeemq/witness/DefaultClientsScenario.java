@@ -75,6 +75,10 @@ final class DefaultClientsScenario {
             startBySet();
         } else if (IS_TIMED) {
             startTimed();
+        } else if (Boolean.getBoolean("traffic.ordered")) {
+            open(1);
+            startOrderly(1);
+            sendByKey();
         } else {
             startEveryWay();
         }
@@ -141,6 +145,12 @@ final class DefaultClientsScenario {
         }
     }
 
+    private void sendByKey() {
+        diary.repeat(
+                "selector",
+                (body, key) -> checked(producer.send(message("keyed", body), BY_KEY, key)));
+    }
+
     private void startSenders() {
         diary.repeat("sync", (body, key) -> checked(producer.send(message("spread", body))));
         diary.repeat(
@@ -156,9 +166,7 @@ final class DefaultClientsScenario {
                     producer.sendOneway(message("spread", body));
                     return Diary.DONE;
                 });
-        diary.repeat(
-                "selector",
-                (body, key) -> checked(producer.send(message("keyed", body), BY_KEY, key)));
+        sendByKey();
         diary.repeat("oneSet", (body, key) -> checked(producer.send(message("single", body))));
         diary.repeat(
                 "delayed",
@@ -208,6 +216,11 @@ final class DefaultClientsScenario {
                     .invoke(popping, false);
             listen(popping, "pop", member);
         }
+        startOrderly(member);
+        startPulling(member);
+    }
+
+    private void startOrderly(int member) throws Exception {
         DefaultMQPushConsumer orderly = consumer("orderly", member, "keyed");
         orderly.registerMessageListener(
                 (MessageListenerOrderly)
@@ -216,7 +229,6 @@ final class DefaultClientsScenario {
                             return ConsumeOrderlyStatus.SUCCESS;
                         });
         orderly.start();
-        startPulling(member);
     }
 
     private void listen(DefaultMQPushConsumer consumer, String group, int member) throws Exception {

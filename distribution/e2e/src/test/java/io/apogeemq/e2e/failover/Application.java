@@ -44,6 +44,7 @@ public enum Application {
 
     private static final String SCENARIO = "default-clients";
     private static final String BY_SET = "-Dtraffic.bySet=true";
+    private static final String ORDERED = "-Dtraffic.ordered=true";
     private static final String LONG_TIMERS = "-Dtraffic.longTimers=true";
 
     private final List<Way> lacks;
@@ -67,6 +68,11 @@ public enum Application {
         /** Where applications use only the light ways of {@link Way#BY_SET}. */
         public Site bySet() {
             return with(BY_SET);
+        }
+
+        /** Where Apache's clients and the SDK only send by key and consume in order. */
+        Site ordered() {
+            return with(ORDERED);
         }
 
         /** Where {@link Application#TIMED} also sets timers that outlast several restarts. */
@@ -135,6 +141,9 @@ public enum Application {
     Set<Way> ways(Site site) {
         if (site.javaOptions.contains(BY_SET)) {
             return Way.BY_SET;
+        }
+        if (site.javaOptions.contains(ORDERED)) {
+            return Set.of(Way.SELECTOR, Way.ORDERLY);
         }
         if (this == TIMED) {
             Set<Way> ways =

@@ -155,6 +155,17 @@ final class Tally {
                 .toList();
     }
 
+    /** The replica sets that have acknowledged a send which began and ended within this time. */
+    List<String> setsServing(long from, long to) {
+        return begunBetween(from, to)
+                .filter(it -> it.isAcknowledged() && it.ended < to)
+                .flatMap(it -> it.places().stream())
+                .map(it -> it.replaceAll("/.*", ""))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
     /** When each message of this way was first delivered. */
     LongStream arrivals(Way way) {
         return messages.get(way).values().stream()

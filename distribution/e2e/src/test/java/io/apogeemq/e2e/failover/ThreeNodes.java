@@ -208,7 +208,7 @@ public final class ThreeNodes implements AutoCloseable {
         return names().stream().flatMap(it -> logLines(it, text).stream()).toList();
     }
 
-    private List<String> logLines(String node, String text) {
+    List<String> logLines(String node, String text) {
         Path log = folder.resolve("cluster/" + node + "/logs/node.log");
         try (Stream<String> lines =
                 Files.exists(log) ? Files.lines(log, ISO_8859_1) : Stream.empty()) {

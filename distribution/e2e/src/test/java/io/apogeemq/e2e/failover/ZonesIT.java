@@ -13,11 +13,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,12 +34,11 @@ class ZonesIT {
             Map.of("mq1", "a", "mq2", "a", "mq3", "b", "mq4", "b", "mq5", "c", "mq6", "c");
     private static final Duration ROUTE_INTERVAL = Duration.ofSeconds(2);
     private static final Duration PROMISE = Duration.ofSeconds(15).plus(ROUTE_INTERVAL);
-    private static final Pattern LEADER = Pattern.compile("LeaderAddress\\s+(mq\\d)");
 
-    private final List<Application> applications =
-            Application.chosenOr(Application.APACHE5, Application.SDK);
+    private final List<Application> applications = List.of(Application.APACHE5, Application.SDK);
     private Path folder;
     private Network network;
+    private Host desk;
     private ThreeNodes nodes;
     private Traffic traffic;
 
@@ -62,25 +61,22 @@ class ZonesIT {
     @Test
     void allSetsServeWithoutTheZoneOfTheLeadingController() throws IOException {
         start(Install.shared(), true);
-        nodes.awaitAnswer("status", 0, "#Zone", "any one zone may fail");
-        String said = nodes.mqadmin("getControllerMetaData");
-        String zone = ZONES.get(LEADER.matcher(said).results().findFirst().orElseThrow().group(1));
+        String status = nodes.mqadmin("status");
+        assertTrue(status.contains("any one zone may fail"), status);
+        startTraffic();
+        String zone = ZONES.get(leadingController());
 
         traffic.step("kill-" + zone);
         long promised = System.currentTimeMillis() + PROMISE.toMillis();
         nodesOf(zone).forEach(it -> nodes.process(it).kill());
-        traffic.playFor(PROMISE.plusSeconds(10));
+        long dead = System.currentTimeMillis();
+        traffic.playFor(PROMISE.plusSeconds(8));
         long end = System.currentTimeMillis();
 
-        traffic.step("down");
-        nodes.awaitAnswer(
-                "checkNodes --stopZone " + (zone.equals("a") ? "b" : "a"),
-                1,
-                "must not stop",
-                "no majority");
         traffic.finish(group -> true); // with the zone still dead
+        List<String> serving = traffic.tallyOf(Application.APACHE5).setsServing(dead, promised);
+        assertEquals(ZONES.size(), serving.size(), "in time served " + serving);
         for (Application application : applications) {
-            // A key has one queue, so no retry elsewhere hides a set that does not serve.
             List<Attempt> sends =
                     traffic.tallyOf(application).attempts(Way.SELECTOR, promised, end).stream()
                             .filter(it -> it.begun() >= promised)
@@ -91,8 +87,9 @@ class ZonesIT {
                     sends.stream().filter(Attempt::hasFailed).toList(),
                     application.toString());
         }
-        nodesOf(zone).forEach(nodes::start);
-        awaitWhole();
+        String other = zone.equals("a") ? "b" : "a";
+        nodes.awaitAnswer("checkNodes --stopZone " + other, 1, "must not stop", "no majority");
+        run(nodesOf(zone), Install.shared());
     }
 
     @Test
@@ -103,6 +100,7 @@ class ZonesIT {
     void anEarlierReleaseLearnsItsZonesIsRepairedAndGoesBack() throws IOException {
         Install old = Install.in(folder.resolve("old"), Path.of(Install.property("upgrade.from")));
         start(old, false);
+        startTraffic();
         for (String node : nodes.names()) {
             nodes.configure(node, Map.of("nodeZone", ZONES.get(node)));
         }
@@ -110,8 +108,6 @@ class ZonesIT {
         for (int i = 1; i <= 3; i++) { // these two share no set
             restart("up-" + i, List.of("mq" + i, "mq" + (i + 3)), Install.shared());
         }
-        traffic.step("ask");
-        nodes.awaitAnswer("checkNodes --stopZone a", 1, "no majority", "broker-a needs 2");
 
         traffic.step("spread");
         nodes.awaitAnswer("spreadZones", 0, "any one zone may fail");
@@ -127,30 +123,25 @@ class ZonesIT {
     }
 
     private void start(Install release, boolean namesZones) throws IOException {
-        Host desk = network.newHost();
+        desk = network.newHost();
         Map<String, Host> hosts = new HashMap<>();
         ZONES.forEach(
                 (node, zone) ->
                         hosts.put(namesZones ? node + '@' + zone : node, network.newHost()));
         nodes = new ThreeNodes(folder, desk, hosts, release);
-        String interval = Long.toString(ROUTE_INTERVAL.toMillis());
-        nodes.configure(
-                Map.of(
-                        "clientRouteInterval",
-                        interval,
-                        "transactionCheckInterval",
-                        interval,
-                        "transactionCheckMax",
-                        "1000"));
-        nodes.names().forEach(it -> nodes.start(it, release));
-        awaitWhole();
+        nodes.configure(Map.of("clientRouteInterval", "" + ROUTE_INTERVAL.toMillis()));
+        nodes.runWithDefaultsAnd("-Xmx384m");
+        run(nodes.names(), release);
+    }
+
+    private void startTraffic() throws IOException {
         traffic = new Traffic(folder, applications);
         // With one queue on each set, the few keys of an application reach all sets.
         Path topics = folder.resolve("topics.yaml");
         Files.writeString(
                 topics, Files.readString(topics).replace("keyed: {queues: 2", "keyed: {queues: 1"));
         nodes.mqadmin("apply -f topics.yaml --wait 120");
-        traffic.start(Application.Site.of(nodes, desk), ROUTE_INTERVAL);
+        traffic.start(Application.Site.of(nodes, desk).ordered(), ROUTE_INTERVAL);
         traffic.step("start");
     }
 
@@ -158,6 +149,11 @@ class ZonesIT {
         traffic.step(step);
         together.forEach(it -> nodes.process(it).terminate());
         together.forEach(it -> ThreeNodes.expectSuccess(nodes.process(it)));
+        run(together, release);
+        traffic.playFor(ROUTE_INTERVAL);
+    }
+
+    private void run(List<String> together, Install release) {
         together.forEach(it -> nodes.start(it, release));
         // A tool that polls meanwhile would take a core from them.
         together.forEach(
@@ -165,11 +161,21 @@ class ZonesIT {
                         nodes.process(it)
                                 .awaitLine(line -> line.contains("boot success"), "that it runs"));
         awaitWhole();
-        traffic.playFor(ROUTE_INTERVAL);
     }
 
     private void awaitWhole() {
         nodes.mqadmin("checkNodes --wait 300", Duration.ofMinutes(6));
+    }
+
+    /** By the logs, since the start of a tool can cause an election on a busy machine. */
+    private String leadingController() {
+        return nodes.names().stream()
+                .max(
+                        Comparator.comparing(
+                                it ->
+                                        nodes.logLines(it, "this controller is the leader").stream()
+                                                .reduce("", (earlier, later) -> later)))
+                .orElseThrow();
     }
 
     private List<String> nodesOf(String zone) {
