@@ -276,7 +276,8 @@ class UserRequestsTest {
             from = Math.min(from, large.size() - 1);
         }
         broker.restart();
-        int listed = call(ROOT, AUTH_LIST_ACL, CommandHeader.EMPTY, "").body().length;
+        String all = text(call(ROOT, AUTH_LIST_ACL, CommandHeader.EMPTY, ""));
+        int listed = all.replace(",\"sourceIps\":[]", "").length(); // only answers have these
         assertTrue(listed > 7 << 20 && listed <= UserChanges.MAX_TABLE_BYTES, "" + listed);
         assertEquals(SUCCESS, change(AUTH_UPDATE_USER, "u0", "x".repeat(1024), "").code());
         assertEquals(SUCCESS, change(AUTH_DELETE_USER, "u1", "", "").code());

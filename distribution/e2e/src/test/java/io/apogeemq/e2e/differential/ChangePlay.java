@@ -54,7 +54,9 @@ class ChangePlay extends Play {
         whileRequestsWait("consumeEnable=false", () -> setGroups("'consumeEnable':false,"));
         whileRequestsWait(
                 "disabling and enabling",
-                () -> List.of("'consumeEnable':false,", "").forEach(this::setGroups));
+                () ->
+                        List.of("'consumeEnable':false,", "'consumeEnable':true,")
+                                .forEach(this::setGroups));
         whileRequestsWait("deleting the group", this::deleteGroups);
     }
 
