@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import apache.rocketmq.v2.EndTransactionRequest;
 import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.TransactionResolution;
+import apache.rocketmq.v2.TransactionSource;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which producer of a shared group is asked about a transaction. */
 @Live
@@ -88,9 +91,10 @@ class CheckedProducersTest {
         }
     }
 
-    /** Not all SDKs say that they answer a check. */
-    @Test
-    void anIdleSdkCommitsAtOnceButRollsNothingBack() throws InterruptedException {
+    /** Not all SDKs say that they answer a check. That for Rust does, and its checker sees the id. */
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA", "RUST"})
+    void anIdleSdkCommitsAtOnceButRollsNothingBack(String language) throws InterruptedException {
         cluster.servers.admin(
                 "updateBrokerConfig",
                 "-b",
@@ -100,11 +104,15 @@ class CheckedProducersTest {
                 "-v",
                 "1000");
         Gateway gateway = cluster.gatewayOf(broker);
-        try (Stubs idle = new Stubs(gateway);
+        try (Stubs idle = new Stubs(gateway).speaking(language);
                 Stubs sender = new Stubs(gateway)) {
             Stubs.TelemetryStream questions = join(idle);
-            sender.send(
-                    Stubs.message("Orders", "1", it -> it.setMessageType(MessageType.TRANSACTION)));
+            var sent =
+                    sender.send(
+                            Stubs.message(
+                                    "Orders",
+                                    "1",
+                                    it -> it.setMessageType(MessageType.TRANSACTION)));
             var question = questions.next().getRecoverOrphanedTransactionCommand();
             var answer =
                     EndTransactionRequest.newBuilder()
@@ -112,6 +120,10 @@ class CheckedProducersTest {
                             .setMessageId(
                                     question.getMessage().getSystemProperties().getMessageId())
                             .setTransactionId(question.getTransactionId());
+            if (language.equals("RUST")) {
+                assertEquals(sent.getTransactionId(), question.getTransactionId());
+                answer.setSource(TransactionSource.SOURCE_SERVER_CHECK);
+            }
 
             idle.call()
                     .endTransaction(answer.setResolution(TransactionResolution.ROLLBACK).build());

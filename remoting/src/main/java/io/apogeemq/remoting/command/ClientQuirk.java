@@ -84,6 +84,9 @@ public enum ClientQuirk {
     /** Its start fails if its settings are refused, so it hears of a missing group then. Others might wait for ever. */
     SDK_REPORTS_REFUSED_SETTINGS(LanguageCode.JAVA),
 
+    /** It shows the id of a check to the application, so it gets no mark in that id when its rollback does not count. */
+    SDK_SHOWS_ID_OF_CHECK(LanguageCode.RUST),
+
     /** It may receive on a connection that has not seen its settings. There it gets ordered messages one at a time. */
     SDK_RECEIVES_APART_FROM_SETTINGS(LanguageCode.NODE_JS, LanguageCode.DOTNET, LanguageCode.RUST);
 

@@ -20,6 +20,7 @@ import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.ClientQuirk;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.protocol.admin.ConsumeMessageDirectlyResult;
@@ -68,7 +69,10 @@ public final class BrokerRequests {
         var id =
                 new TransactionId(
                         half.brokerName(), half.commitLogOffset(), half.tranStateTableOffset());
-        String marked = TransactionId.markOf(half.transactionId()) + id.text();
+        String marked =
+                client.sdk().has(ClientQuirk.SDK_SHOWS_ID_OF_CHECK)
+                        ? id.text()
+                        : TransactionId.markOf(half.transactionId()) + id.text();
         message(request)
                 .thenAccept(
                         message ->
