@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -102,7 +103,8 @@ public record Zones(Map<String, String> byNode) {
         return nodes.stream().map(this::keyOf).filter(keyOf(node)::equals).count();
     }
 
+    /** Names that differ only in case are a slip, which must not make a layout look safe. */
     private String keyOf(String node) {
-        return of(node).orElseGet(() -> '@' + node);
+        return of(node).map(it -> it.toLowerCase(Locale.ROOT)).orElseGet(() -> '@' + node);
     }
 }

@@ -50,6 +50,13 @@ class ZonePlanTest {
     }
 
     @Test
+    void aZoneInTwoSpellingsMakesNoLayoutSafe() {
+        ModelCluster cluster = inZones("aAb");
+
+        assertFalse(cluster.zones.isSafe(cluster.plan.now()));
+    }
+
+    @Test
     void oneZoneIsPlannedLikeNone() {
         Plan plan = inZones("aaaaa").plan;
         Zones one = inZones("aaaaaaa").zones;
