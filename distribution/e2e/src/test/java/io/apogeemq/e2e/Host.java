@@ -11,6 +11,11 @@ import java.util.stream.Stream;
 public record Host(String ip, List<String> launcher) {
     public static final Host LOCAL = new Host("127.0.0.1", List.of());
 
+    /** What a broker announces. Clients treat names and addresses differently, and the manual uses names. */
+    public String name() {
+        return equals(LOCAL) ? "localhost" : ip;
+    }
+
     public List<String> command(String... words) {
         return Stream.concat(launcher.stream(), Stream.of(words)).toList();
     }

@@ -55,6 +55,7 @@ class RoundTripTest {
     private static void startBroker() {
         servers.start(
                 "broker",
+                "brokerIP1=localhost",
                 "listenPort=" + PORT,
                 "maxMessageSize=4194304",
                 "mappedFileSizeCommitLog=16777216",

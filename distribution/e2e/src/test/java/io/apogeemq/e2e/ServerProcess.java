@@ -20,6 +20,7 @@ public final class ServerProcess implements AutoCloseable {
     private final String script;
     private final Path folder;
     private final int port;
+    private final String address;
     private final Path configFile;
     private final String javaOptions;
     private final boolean hasGateway;
@@ -40,6 +41,7 @@ public final class ServerProcess implements AutoCloseable {
         this.script = script;
         this.folder = folder;
         this.port = port;
+        this.address = settings.getOrDefault("brokerIP1", host.ip()) + ":" + port;
         this.javaOptions = javaOptions;
         this.hasGateway = script.equals("mqbroker") && settings.containsKey("grpcServerPort");
         this.configFile = folder.resolve(script + ".conf");
@@ -180,7 +182,8 @@ public final class ServerProcess implements AutoCloseable {
         int port = TestPorts.next();
         Map<String, String> all = new TreeMap<>(settings);
         all.put("brokerName", folder.getFileName().toString());
-        all.putIfAbsent("brokerIP1", host.ip());
+        all.putIfAbsent("brokerIP1", host.name());
+        all.putIfAbsent("brokerIP2", host.ip());
         all.put("listenPort", Integer.toString(port));
         all.put("namesrvAddr", nameServers);
         all.put("storePathRootDir", folder.resolve("store").toString());
@@ -260,7 +263,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     public String address() {
-        return host.ip() + ":" + port;
+        return address;
     }
 
     public Host host() {

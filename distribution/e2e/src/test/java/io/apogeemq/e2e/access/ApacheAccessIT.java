@@ -102,11 +102,13 @@ class ApacheAccessIT {
                 Files.createDirectories(FOLDER.resolve(setup.toString().replaceAll("\\W+", "-")));
         List<String> options =
                 new ArrayList<>(List.of("-Drocketmq.serialize.type=" + setup.encoding));
-        Settings settings = Settings.USERS;
+        Settings settings = Settings.USERS.with("brokerIP1", "localhost");
         ClientTls tls = ClientTls.OFF;
         if (setup.hasTls) {
             TestAuthority authority = new TestAuthority(folder, "authority");
-            settings = settings.enforcingTls(authority, authority.issue("server", "127.0.0.1"));
+            settings =
+                    settings.enforcingTls(
+                            authority, authority.issue("server", "127.0.0.1", "localhost"));
             tls = ClientTls.trusting(authority.certificate());
             options.addAll(Settings.tlsOfApache(authority));
         }

@@ -37,7 +37,7 @@ class SecuredFailoverIT {
     @Test
     void nothingIsLostDoubledReorderedOrSkipped() throws IOException {
         TestAuthority authority = new TestAuthority(Files.createDirectories(FOLDER), "authority");
-        KeyFiles keys = authority.issue("server", "127.0.0.1");
+        KeyFiles keys = authority.issue("server", "127.0.0.1", "localhost");
         Settings secured =
                 Settings.USERS
                         .with("bindAddress", "127.0.0.1")

@@ -31,7 +31,7 @@ class ApacheMembersIT {
     void explainsGroupsOfApachesConsumers() {
         try (BrokerGroup servers = new BrokerGroup(directory);
                 Patient patient = new Patient(servers.nameServers())) {
-            servers.start("a");
+            servers.start("a", "brokerIP1=localhost");
             patient.createTopic("Wide", 4);
             patient.createTopic("Poisoned", 1);
             patient.createTopic("Ordered", 1);

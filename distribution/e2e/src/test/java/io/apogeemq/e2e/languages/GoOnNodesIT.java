@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
-import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.failover.Network;
@@ -17,8 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The remoting client for Go on three secured nodes, whose hand-over is made slow. */
@@ -36,11 +33,10 @@ class GoOnNodesIT {
     void firstRequestsAreAnsweredAndASlowHandOverLosesNothing() throws IOException {
         RealClient.GO.install();
         try (var network = new Network(folder.resolve("network"));
-                var nodes =
-                        new ThreeNodes(folder, Host.LOCAL, hostsIn(network), Install.shared())) {
+                var cluster = NamedNodes.create(folder, network)) {
+            ThreeNodes nodes = cluster.nodes();
             nodes.configure(Map.of("tlsServerMode", "permissive"));
-            nodes.names().forEach(nodes::start);
-            nodes.mqadmin("checkNodes --wait 240");
+            cluster.start();
             Files.writeString(
                     folder.resolve("shop.yaml"),
                     """
@@ -51,38 +47,40 @@ class GoOnNodesIT {
             var user = nodes.administrator();
             String access =
                     "nameServers=%s accessKey=%s secretKey=%s"
-                            .formatted(nodes.addresses(9876), user.accessKey(), user.secretKey());
+                            .formatted(
+                                    NamedNodes.NAME_SERVERS_FOR_GO,
+                                    user.accessKey(),
+                                    user.secretKey());
 
-            askUntilAReplyTakesAnotherSet(access + " topic=prices group=prices");
-            handOverSlowly(nodes, access + " topic=orders retries=1 pauseMillis=100");
+            askUntilAReplyTakesAnotherSet(cluster, access + " topic=prices group=prices");
+            handOverSlowly(cluster, access + " topic=orders retries=1 pauseMillis=100");
         }
     }
 
-    private static Map<String, Host> hostsIn(Network network) {
-        return network.obstacle().isPresent()
-                ? ThreeNodes.onLoopback(Host.LOCAL)
-                : Stream.generate(network::newHost)
-                        .limit(3)
-                        .collect(Collectors.toMap(Host::ip, it -> it));
+    private ClientProcess startGo(NamedNodes cluster, String scenario, String settings) {
+        return RealClient.GO
+                .launch(cluster.desk(), folder, scenario, settings, Map.of())
+                .awaitStart();
     }
 
-    private void askUntilAReplyTakesAnotherSet(String settings) {
-        try (var service = RealClient.GO.start(folder, "reply", settings)) {
+    private void askUntilAReplyTakesAnotherSet(NamedNodes cluster, String settings) {
+        try (var service = startGo(cluster, "reply", settings)) {
             for (int i = 0;
                     service.events("replied").stream()
                             .allMatch(it -> it.key().equals(it.details()));
                     i++) {
                 assertTrue(i < 20, "each reply took the set of its request");
-                try (var caller = RealClient.GO.start(folder, "request", settings)) {
+                try (var caller = startGo(cluster, "request", settings)) {
                     assertEquals(List.of("question"), caller.awaitEnd().keys("answered"));
                 }
             }
         }
     }
 
-    private void handOverSlowly(ThreeNodes nodes, String settings) {
-        try (var go = RealClient.GO.start(folder, "consume", settings + " group=go");
-                var producer = RealClient.GO.start(folder, "produce", settings)) {
+    private void handOverSlowly(NamedNodes cluster, String settings) {
+        ThreeNodes nodes = cluster.nodes();
+        try (var go = startGo(cluster, "consume", settings + " group=go");
+                var producer = startGo(cluster, "produce", settings)) {
             go.await("retry", List.of("k0", "k1", "k2"));
             List<OsProcess> all = nodes.names().stream().map(nodes::process).toList();
             List<OsProcess> successors = all.subList(1, 3);

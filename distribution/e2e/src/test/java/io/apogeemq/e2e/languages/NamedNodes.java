@@ -24,6 +24,7 @@ record NamedNodes(Path folder, ThreeNodes nodes, Host desk, String printed)
     static final String USER = "shop";
     static final String PASSWORD = "password-of-the-shop";
     static final String NAME_SERVERS = "mq1:9876;mq2:9876;mq3:9876";
+    static final String NAME_SERVERS_FOR_GO = NAME_SERVERS.replace("mq", "http://mq");
 
     private static final String SHARED_NAME = "mq.test";
     static final String ENDPOINT = SHARED_NAME + ":8081";

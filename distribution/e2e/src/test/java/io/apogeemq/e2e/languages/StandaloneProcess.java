@@ -39,7 +39,7 @@ record StandaloneProcess(OsProcess process) implements AutoCloseable {
                 new ArrayList<>(List.of("sh", Install.shared().script("mqstandalone").toString()));
         command.addAll(ports);
         command.addAll(List.of("--noConsole", "mappedFileSizeCommitLog=16m"));
-        command.addAll(List.of("brokerIP1=127.0.0.1", "brokerIP2=127.0.0.1"));
+        command.addAll(List.of("brokerIP1=localhost", "brokerIP2=127.0.0.1"));
         command.addAll(List.of(settings));
         Map<String, String> environment =
                 Map.of("APOGEE_STATE_DIR", folder.toString(), "JAVA_OPT_EXT", "-Duser.home=.");
