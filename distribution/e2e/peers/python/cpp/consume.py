@@ -1,10 +1,11 @@
 from rocketmq.client import PushConsumer
 
 from cpp import configured
-from witness import accepts, group, run_until_end_of_input, topic
+from witness import accepts, group, note, run_until_end_of_input, topic
 
 
 def listener(message):
+    note("identified", message.body.decode(), message.id, message.commit_log_offset)
     if not accepts(message.body.decode(), message.reconsume_times):
         raise RuntimeError("a retry is wanted")
 

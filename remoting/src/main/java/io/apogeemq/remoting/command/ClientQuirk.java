@@ -35,8 +35,10 @@ public enum ClientQuirk {
     // The remoting client for C++, which the remoting clients for Python contain.
 
     /**
-     * It commits a message that it could not send back, also after a timeout. So a master that is closed for sends
-     * still takes the message, and after other refusals the server tries again in the client's place.
+     * Before version 1.2.5, as in Python's rocketmq 0.4.4, it commits a message that it could not send back, also
+     * after a timeout. So a master that is closed for sends still takes the message, and after other refusals the
+     * server tries again in the client's place. No server can save a retry that was never sent. Later versions retry
+     * by themselves, and may then get the message twice.
      */
     GIVES_UP_SEND_BACK(LanguageCode.CPP),
 

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Programs;
 import io.apogeemq.e2e.failover.Network;
 import io.apogeemq.e2e.failover.ThreeNodes;
 import java.io.IOException;
@@ -72,8 +74,7 @@ class RealClientsOnNodesIT {
             awaitAllSentSoFar("retry", CLIENTS);
             awaitAllSentSoFar("consumed", SAFE_CLIENTS);
             CLIENTS.forEach(this::printCounts);
-            // Last, so that its known fault hides no other: it can drop a send-back unsent.
-            awaitAllSentSoFar("consumed", List.of(RealClient.PYTHON_CPP));
+            awaitRetriesOfCpp();
         }
     }
 
@@ -81,7 +82,7 @@ class RealClientsOnNodesIT {
         String nameServers =
                 client == RealClient.PYTHON_CPP
                         ? NamedNodes.NAME_SERVERS
-                        : NamedNodes.NAME_SERVERS.replace("mq", "http://mq");
+                        : NamedNodes.NAME_SERVERS_FOR_GO;
         String settings =
                 "nameServers=%s endpoints=%s tls=true accessKey=%s secretKey=%s topic=%s group=%s retries=1 pauseMillis=200"
                         .formatted(
@@ -92,7 +93,39 @@ class RealClientsOnNodesIT {
                                 client,
                                 client);
         var trust = Map.of("GRPC_DEFAULT_SSL_ROOTS_FILE_PATH", cluster.authority().toString());
-        return client.launch(cluster.desk(), folder, scenario, settings, trust).awaitStart();
+        boolean isTraced = client == RealClient.PYTHON_CPP && scenario.equals("consume");
+        Host host = isTraced ? tracing(cluster.desk()) : cluster.desk();
+        return client.launch(host, folder, scenario, settings, trust).awaitStart();
+    }
+
+    private static Host tracing(Host host) {
+        Programs.require("strace", "strace");
+        return new Host(host.ip(), host.command(("strace " + UnsentRetries.TRACING).split(" ")));
+    }
+
+    /** Reports what that client has dropped by itself. Any other loss fails. */
+    private void awaitRetriesOfCpp() {
+        ClientProcess consumer = consumers.get(RealClient.PYTHON_CPP);
+        List<String> sent = producers.get(RealClient.PYTHON_CPP).keys("sent");
+        await().atMost(Deadline.LONG.multipliedBy(2))
+                .pollInterval(Duration.ofSeconds(3))
+                .untilAsserted(() -> assertEquals(Set.of(), unexcusedLosses(consumer, sent)));
+        System.out.println(
+                "PYTHON_CPP never sent the retries of " + consumer.missing("consumed", sent));
+    }
+
+    private Set<String> unexcusedLosses(ClientProcess consumer, List<String> sent)
+            throws IOException {
+        Set<String> missing = consumer.missing("consumed", sent);
+        var unsent = UnsentRetries.in(folder);
+        for (ClientProcess.Event delivery : consumer.events("identified")) {
+            String[] idAndOffset = delivery.details().split(" ", 2);
+            if (missing.contains(delivery.key())
+                    && unsent.includes(idAndOffset[0], idAndOffset[1])) {
+                missing.remove(delivery.key());
+            }
+        }
+        return missing;
     }
 
     private void prepareStop(ThreeNodes nodes, String node) {
