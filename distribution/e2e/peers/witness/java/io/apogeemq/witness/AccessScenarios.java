@@ -120,7 +120,7 @@ final class AccessScenarios {
         return "";
     }
 
-    private static Inbox consume(Bench bench, String group, String topic) throws MQClientException {
+    static Inbox consume(Bench bench, String group, String topic) throws MQClientException {
         Inbox inbox = new Inbox();
         DefaultMQPushConsumer consumer = bench.pushConsumer(group);
         consumer.subscribe(topic, "*");

@@ -73,6 +73,10 @@ final class Scenarios {
         BY_NAME.put("beside-refused", AccessScenarios::besideRefused);
         BY_NAME.put("trace-listed", bench -> TraceScenarios.write(bench.withFixedNames("traced-")));
         BY_NAME.put("tool", AccessScenarios::tool);
+        BY_NAME.put("watched-shop", ProgramScenarios::shop);
+        BY_NAME.put("exporter", ProgramScenarios::exporter);
+        BY_NAME.put("dashboard", ProgramScenarios::dashboard);
+        BY_NAME.put("connect", ProgramScenarios::connect);
         BY_NAME.put("members", MembersScenario::run);
         BY_NAME.put("backlog", BacklogScenario::run);
         BY_NAME.put("instance", InstanceScenario::run);

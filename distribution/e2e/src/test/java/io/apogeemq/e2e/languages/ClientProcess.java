@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A running scenario of a {@link RealClient}. Its output is a diary, whose lines are {@code EVENT KEY MILLIS DETAILS}. */
+/** A running scenario of a {@link RealClient}, or a {@link Program}. Its output is a diary, whose lines are {@code EVENT KEY MILLIS DETAILS}. */
 public record ClientProcess(OsProcess process) implements AutoCloseable {
     /** A line of the diary. For a delivery, the details are the number of earlier attempts. */
     public record Event(String key, long epochMillis, String details) {}

@@ -55,6 +55,17 @@ public final class Toolchains {
         return program;
     }
 
+    /** Builds a crate under Clippy, unoptimised. */
+    static synchronized void cargo(Path crate) {
+        String cargo = Programs.requireFromCondaForge("cargo", "rust").toString();
+        runIn(crate, "env", "RUSTC_WORKSPACE_WRAPPER=clippy-driver", cargo, "build", "--locked");
+    }
+
+    /** Runs the default goals of a project that is no module of ours. */
+    static synchronized void maven(Path project) {
+        runIn(project, Programs.require("mvn", "maven").toString(), "-B", "-ntp");
+    }
+
     /** Returns the interpreter of a virtual environment with these packages. */
     static synchronized Path python(Path requirements) throws IOException {
         String system = Programs.require("python3", "python3-venv").toString();

@@ -1,2 +1,2 @@
-/** Apache's real clients for Go and Python as witnesses. {@link RealClient} starts their programs. */
+/** Apache's real clients for Go, Python, Rust and Spring as witnesses. {@link RealClient} and {@link Program} start them. */
 package io.apogeemq.e2e.languages;
