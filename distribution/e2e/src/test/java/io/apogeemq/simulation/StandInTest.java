@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What Apache's clients find in routes between the death of a master and the election of the next. */
 class StandInTest {
@@ -72,6 +74,27 @@ class StandInTest {
                                 List.of(false, true),
                                 List.of(locks("second", standIn), locks("first", standIn)));
                     }
+                });
+    }
+
+    /** An old unlock is dropped, since its sender may have locked the queue again at the new master. */
+    @ParameterizedTest
+    @CsvSource({"2, true", "8, false"})
+    @GateOnly
+    void anUnlockOutlastsOnlyAShortElection(int seconds, boolean isFreed) {
+        play(
+                1,
+                () -> {
+                    assertTrue(locks("first", shownMaster().orElseThrow()));
+                    killAndDelayElection(seconds);
+                    String standIn = shownMaster().orElseThrow();
+
+                    client.oneway(standIn, request(RequestCode.UNLOCK_BATCH_MQ, "first"));
+                    nodes.pass(15);
+
+                    assertEquals(isFreed, locks("second", standIn));
+                    nodes.pass(47);
+                    assertTrue(locks("second", standIn));
                 });
     }
 
@@ -198,12 +221,13 @@ class StandInTest {
         return route(slaves.get(0)).masterAddress(SET);
     }
 
-    private boolean locks(String consumer, String broker) {
+    private static RemotingCommand request(int code, String consumer) {
         byte[] body = new LockBatchRequestBody("orderly", consumer, List.of(QUEUE), false).toJson();
-        return client.call(
-                        broker,
-                        RemotingCommand.request(
-                                RequestCode.LOCK_BATCH_MQ, CommandHeader.EMPTY, body))
+        return RemotingCommand.request(code, CommandHeader.EMPTY, body);
+    }
+
+    private boolean locks(String consumer, String broker) {
+        return client.call(broker, request(RequestCode.LOCK_BATCH_MQ, consumer))
                 .filter(RoutedClient::isSuccess)
                 .map(it -> WireJson.read(it.bodyBytes(), LockBatchResponseBody.class))
                 .filter(it -> it.lockOkMqSet().contains(QUEUE))

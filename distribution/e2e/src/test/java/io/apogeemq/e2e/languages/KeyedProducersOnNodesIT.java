@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class KeyedProducersOnNodesIT {
     private static final String SCENARIO = "keyed-failover";
 
-    /** An unlock that went to the dead master costs a lease, and the next attempt should follow soon. */
+    /** An unlock that finds no master for 5 s costs the rest of a lease, and the next attempt should follow soon. */
     private static final String QUICK_REBALANCE = "-Drocketmq.client.rebalance.waitInterval=2000";
 
     private final Path folder = Install.folderFor(KeyedProducersOnNodesIT.class);
