@@ -24,7 +24,8 @@ import org.awaitility.Awaitility;
  * Apache's client use them. Closing deletes the data. Confined to the test's thread.
  */
 final class Company implements AutoCloseable {
-    private static final String APPLY = "apply -f company.yaml";
+    private static final String APPLY =
+            "apply -f all-users.yaml -f all-topics.yaml -f all-groups.yaml";
 
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
@@ -49,7 +50,9 @@ final class Company implements AutoCloseable {
 
     void startNodes() throws IOException {
         Files.writeString(folder.resolve("teams.secret"), CompanySize.PASSWORD);
-        Files.writeString(folder.resolve("company.yaml"), size.yaml("teams.secret"));
+        Files.writeString(folder.resolve("all-users.yaml"), size.usersYaml("teams.secret"));
+        Files.writeString(folder.resolve("all-topics.yaml"), size.topicsYaml());
+        Files.writeString(folder.resolve("all-groups.yaml"), size.groupsYaml());
         nodes.configure(Application.QUICK_CHECKS);
         for (String node : nodes.names()) {
             nodes.configure(node, Map.of("bindAddress", node));
@@ -59,15 +62,18 @@ final class Company implements AutoCloseable {
                         + System.getProperty("company.javaOptions", ""));
         nodes.names().forEach(nodes::start);
         nodes.awaitWhole();
+        nodes.mqadmin("apply -f topics.yaml");
     }
 
-    void declare() {
-        nodes.mqadmin(APPLY + " -f topics.yaml", PATIENCE);
+    /** @param part users, topics or groups */
+    void declare(String part) {
+        nodes.mqadmin("apply -f all-" + part + ".yaml", PATIENCE);
     }
 
-    void fill() {
+    /** Topics get a message in each queue, and timers for the next day. Groups get offsets before those messages. */
+    void fill(String part) {
         nodes.awaitWhole();
-        List<String> arguments = new ArrayList<>(List.of("" + size.teams()));
+        List<String> arguments = new ArrayList<>(List.of(part, "" + size.teams()));
         arguments.addAll(masters());
         try (OsProcess filler = site.run(CompanyFiller.class, folder, arguments)) {
             filler.awaitExit(PATIENCE);

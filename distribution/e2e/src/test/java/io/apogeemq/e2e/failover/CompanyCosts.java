@@ -4,6 +4,7 @@ import io.apogeemq.common.concurrent.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -37,10 +38,15 @@ final class CompanyCosts {
 
     private void build() {
         noteHeap("empty");
-        tool("first apply", company::declare);
-        noteHeap("declared");
-        figures.put("filling, CPU s", measure("filling", company::fill).cpuSeconds());
-        noteHeap("filled");
+        tool("creating users", () -> company.declare("users"));
+        noteHeap("with users");
+        for (String part : List.of("topics", "groups")) {
+            tool("creating " + part, () -> company.declare(part));
+            String filling = "filling " + part;
+            figures.put(
+                    filling + ", CPU s", measure(filling, () -> company.fill(part)).cpuSeconds());
+            noteHeap("with " + part);
+        }
         company.startCrowd();
         noteHeap("with clients");
     }

@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * Gives every queue a message that its group has not read, and sets timers for the next day. It is a process,
- * because the test's JVM does not know the names of the nodes. Its arguments are the teams and the masters.
+ * Fills the topics or the groups. It is a process, because the test's JVM does not know the names of the
+ * nodes. Its arguments are one of those two words, the teams and the masters.
  */
 final class CompanyFiller {
     private static final int UNDER_WAY = 384;
@@ -33,29 +34,43 @@ final class CompanyFiller {
                         System.getenv(Credentials.SECRET_KEY_VARIABLE));
         try (var loops = new EventLoops("filler", 1, EventLoops.Transport.AUTO);
                 var client = Crowd.newClient(loops)) {
-            new CompanyFiller(client.signingWith(() -> administrator))
-                    .fill(
-                            new CompanySize(Integer.parseInt(arguments[0])),
-                            List.of(arguments).subList(1, arguments.length));
-        }
-    }
-
-    private void fill(CompanySize size, List<String> masters) throws InterruptedException {
-        for (int i = 0; i < size.topics() * CompanySize.QUEUES; i++) {
-            int topic = i / CompanySize.QUEUES;
-            int queueId = i % CompanySize.QUEUES;
-            for (String master : masters) {
-                begin(master, () -> LightClient.send(topic, queueId, ""));
-                begin(
-                        master,
-                        () ->
+            var filler = new CompanyFiller(client.signingWith(() -> administrator));
+            var size = new CompanySize(Integer.parseInt(arguments[1]));
+            List<String> masters = List.of(arguments).subList(2, arguments.length);
+            if (arguments[0].equals("topics")) {
+                filler.inEachQueue(
+                        size, masters, (topic, queueId) -> LightClient.send(topic, queueId, ""));
+                filler.setTimers(size, masters);
+            } else {
+                filler.inEachQueue(
+                        size,
+                        masters,
+                        (topic, queueId) ->
                                 LightClient.commit(
                                         CompanySize.group(topic),
                                         CompanySize.topic(topic),
                                         queueId,
                                         0));
             }
+            filler.free.acquire(UNDER_WAY);
         }
+    }
+
+    private void inEachQueue(
+            CompanySize size,
+            List<String> masters,
+            BiFunction<Integer, Integer, RemotingCommand> request)
+            throws InterruptedException {
+        for (int i = 0; i < size.topics() * CompanySize.QUEUES; i++) {
+            int topic = i / CompanySize.QUEUES;
+            int queueId = i % CompanySize.QUEUES;
+            for (String master : masters) {
+                begin(master, () -> request.apply(topic, queueId));
+            }
+        }
+    }
+
+    private void setTimers(CompanySize size, List<String> masters) throws InterruptedException {
         long first = System.currentTimeMillis() + Duration.ofHours(6).toMillis();
         long apart = Duration.ofDays(1).toMillis() / size.timers();
         for (int i = 0; i < size.timers(); i++) {
@@ -63,7 +78,6 @@ final class CompanyFiller {
             String due = "TIMER_DELIVER_MS\u0001" + (first + i * apart) + "\u0002";
             begin(masters.get(i % masters.size()), () -> LightClient.send(topic, 0, due));
         }
-        free.acquire(UNDER_WAY);
     }
 
     private void begin(String master, Supplier<RemotingCommand> request)

@@ -85,8 +85,8 @@ class CompanyIT {
         if (company == null) {
             company = new Company(folder.resolve("whole"), new CompanySize(TEAMS));
             company.startNodes();
-            company.declare();
-            company.fill();
+            List.of("users", "topics", "groups").forEach(company::declare);
+            List.of("topics", "groups").forEach(company::fill);
             company.startCrowd();
             company.startApachesClient();
         }

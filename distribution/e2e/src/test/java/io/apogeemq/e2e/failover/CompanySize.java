@@ -26,17 +26,25 @@ record CompanySize(int teams) {
         return topic(topic) + "-readers";
     }
 
-    /** For {@code mqadmin apply}. */
-    String yaml(String passwordFile) {
+    /** For {@code mqadmin apply}, like the next two. */
+    String topicsYaml() {
         var yaml = new StringBuilder("topics:\n");
         for (int i = 0; i < topics(); i++) {
             yaml.append("  %s: {queues: %d}\n".formatted(topic(i), QUEUES));
         }
-        yaml.append("groups:\n");
+        return yaml.toString();
+    }
+
+    String groupsYaml() {
+        var yaml = new StringBuilder("groups:\n");
         for (int i = 0; i < topics(); i++) {
             yaml.append("  %s: {retryMaxTimes: 5}\n".formatted(group(i)));
         }
-        yaml.append("users:\n");
+        return yaml.toString();
+    }
+
+    String usersYaml(String passwordFile) {
+        var yaml = new StringBuilder("users:\n");
         for (int team = 0; team < teams; team++) {
             yaml.append(
                     """
