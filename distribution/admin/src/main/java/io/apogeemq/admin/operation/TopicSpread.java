@@ -30,13 +30,17 @@ import java.util.function.Supplier;
 public final class TopicSpread {
     private static final int MOST_IN_A_REQUEST = 500;
 
+    /** Up to so many, single lookups are cheaper than the names of all topics. */
+    private static final int FEW_LOOKUPS = 30;
+
     private final AdminClient admin;
     private final Consumer<String> notes;
     private final Map<String, Map<String, SubscriptionGroupConfig>> groups =
             new HashMap<>(); // by target
     private final Map<String, Map<String, Setting>> settings = new HashMap<>(); // the same
     private final Set<String> silent = new HashSet<>();
-    private Set<String> routed; // null until a topic is added
+    private Set<String> routed; // null until many topics are added
+    private int lookups;
 
     /** @param hasNameServers without them no other broker is known */
     public TopicSpread(AdminClient admin, boolean hasNameServers, Consumer<String> notes) {
@@ -47,11 +51,7 @@ public final class TopicSpread {
 
     /** Plans for a topic that this master lacks. Call it before any master is changed. */
     public void add(String target, String topic) {
-        if (routed
-                == null) { // a broker can be changed by its address while the NameServers are down
-            routed = Asked.<Set<String>>of(target, admin.topics()::names).answer().orElse(Set.of());
-        }
-        if (!routed.contains(topic) || TopicName.isRetry(topic)) {
+        if (TopicName.isRetry(topic) || !isRouted(target, topic)) {
             return;
         }
         for (BrokerData broker :
@@ -63,6 +63,20 @@ public final class TopicSpread {
                     .findFirst()
                     .ifPresent(source -> plan(source, target, topic));
         }
+    }
+
+    /** False while the NameServers are down, since a broker can still be changed by its address. */
+    private boolean isRouted(String target, String topic) {
+        if (routed == null && ++lookups <= FEW_LOOKUPS) {
+            var route = Asked.of(target, () -> admin.topics().findRoute(topic)).answer();
+            if (route.isPresent()) {
+                return route.get().isPresent();
+            }
+            routed = Set.of();
+        } else if (routed == null) {
+            routed = Asked.<Set<String>>of(target, admin.topics()::names).answer().orElse(Set.of());
+        }
+        return routed.contains(topic);
     }
 
     private void plan(String source, String target, String topic) {
