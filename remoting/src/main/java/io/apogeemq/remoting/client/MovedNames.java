@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class MovedNames {
     private static final long CHECK_SECONDS = 4;
     private static final int KNOCK_MILLIS = 500;
+    private static final int REMEMBERED_CHECKS = 150; // ten minutes
 
     private static final MovedNames OF_PROCESS =
             new MovedNames(
@@ -40,6 +41,19 @@ public final class MovedNames {
     private static final class Name {
         final Map<Channel, InetSocketAddress> open = new HashMap<>();
         List<InetAddress> addresses = List.of(); // at the last check
+        final Map<InetAddress, Long> lastGiven = new HashMap<>(); // in which check
+        long checks;
+        boolean takesTurns; // an address has returned, as those of load balancers do
+
+        void note(List<InetAddress> found) {
+            checks++;
+            for (InetAddress address : found) {
+                takesTurns |=
+                        lastGiven.put(address, checks) != null && !addresses.contains(address);
+            }
+            lastGiven.values().removeIf(it -> checks - it > REMEMBERED_CHECKS);
+            addresses = found;
+        }
     }
 
     private final HostNames dns;
@@ -87,7 +101,8 @@ public final class MovedNames {
     private void check(String host) {
         try {
             List<InetAddress> found = dns.askNow(host);
-            outdatedBy(host, found).forEach((old, open) -> closeIfMoved(old, found.get(0), open));
+            outdatedBy(host, found)
+                    .forEach((old, open) -> closeIfMoved(host, old, found.get(0), open));
         } catch (UnknownHostException outage) {
             // The connections stay.
         } finally {
@@ -98,14 +113,17 @@ public final class MovedNames {
     private synchronized Map<InetSocketAddress, List<Channel>> outdatedBy(
             String host, List<InetAddress> found) {
         Name name = names.get(host);
-        name.addresses = found;
+        name.note(found);
         return name.open.keySet().stream()
                 .filter(it -> !found.contains(name.open.get(it).getAddress()))
                 .collect(Collectors.groupingBy(name.open::get));
     }
 
-    private void closeIfMoved(InetSocketAddress old, InetAddress now, List<Channel> open) {
-        if (hasName(old.getAddress()) || accepts.test(new InetSocketAddress(now, old.getPort()))) {
+    private void closeIfMoved(
+            String host, InetSocketAddress old, InetAddress now, List<Channel> open) {
+        if (hasName(old.getAddress())
+                || (!mayReturn(host, old.getAddress())
+                        && accepts.test(new InetSocketAddress(now, old.getPort())))) {
             open.forEach(Channel::close);
             // A static logger would set up the log also for --help.
             LoggerFactory.getLogger(MovedNames.class)
@@ -114,6 +132,11 @@ public final class MovedNames {
                             old,
                             now);
         }
+    }
+
+    private synchronized boolean mayReturn(String host, InetAddress address) {
+        Name name = names.get(host);
+        return name.takesTurns && name.lastGiven.containsKey(address);
     }
 
     private synchronized boolean hasName(InetAddress address) {

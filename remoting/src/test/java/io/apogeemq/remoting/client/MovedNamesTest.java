@@ -69,6 +69,21 @@ class MovedNamesTest {
         assertFalse(wrong.isOpen());
     }
 
+    @Test
+    void aNameThatGivesItsAddressesInTurnsKeepsThoseThatReturn() throws UnknownHostException {
+        EmbeddedChannel right = connect("balancer");
+        for (InetAddress answer : List.of(OLD, DEAD, OLD, NEW, NEW, OLD, NEW)) {
+            dns.put("balancer", List.of(answer));
+            checks.remove().run();
+            assertTrue(right.isOpen());
+        }
+
+        for (int i = 0; i < 200 && !checks.isEmpty(); i++) {
+            checks.remove().run();
+        }
+        assertFalse(right.isOpen());
+    }
+
     private EmbeddedChannel connect(String host) throws UnknownHostException {
         dns.put(host, List.of(OLD));
         var channel = new EmbeddedChannel();
