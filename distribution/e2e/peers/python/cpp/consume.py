@@ -1,7 +1,7 @@
 from rocketmq.client import PushConsumer
 
 from cpp import configured
-from witness import accepts, group, note, run_until_end_of_input, topic
+from witness import accepts, group, note, run_until_end_of_input, settings, topic
 
 
 def listener(message):
@@ -11,6 +11,9 @@ def listener(message):
 
 
 consumer = configured(PushConsumer(group))
+if "threads" in settings:
+    # The first send-back opens a connection, and those of other threads are dropped meanwhile.
+    consumer.set_thread_count(int(settings["threads"]))
 consumer.subscribe(topic, listener)
 consumer.start()
 run_until_end_of_input()

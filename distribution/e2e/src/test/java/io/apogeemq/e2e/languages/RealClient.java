@@ -24,7 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * </pre>
  *
  * All take {@code nameServers} or, for the SDK, {@code endpoints}; and {@code accessKey}, {@code secretKey}
- * and {@code tls=true}. A message's key is its body. Threads: any.
+ * and {@code tls=true}. A message's key is its body. Only the C++ consumer heeds {@code threads}.
+ *
+ * <p>Threads: any.
  */
 public enum RealClient {
     /** The release v2.1.2, which has no TLS. */

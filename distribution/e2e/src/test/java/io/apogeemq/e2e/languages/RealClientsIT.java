@@ -35,7 +35,7 @@ class RealClientsIT {
         server.mqadmin("updateTopic", "-c", "DefaultCluster", "-t", client.name());
         String settings = server.access() + " topic=" + client + " group=" + client;
 
-        try (var consumer = client.start(FOLDER, "consume", settings + " retries=1");
+        try (var consumer = client.start(FOLDER, "consume", settings + " retries=1 threads=1");
                 var producer = client.start(FOLDER, "produce", settings + " count=3")) {
             assertEquals(KEYS, producer.awaitEnd().keys("sent"));
             consumer.await("consumed", KEYS);

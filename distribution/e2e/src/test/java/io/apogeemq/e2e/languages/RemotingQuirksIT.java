@@ -41,7 +41,7 @@ class RemotingQuirksIT {
         produce(settings);
         setPermission("4");
 
-        try (var consumer = client.start(FOLDER, "consume", settings + " retries=1")) {
+        try (var consumer = client.start(FOLDER, "consume", settings + " retries=1 threads=1")) {
             consumer.await("consumed", KEYS);
         } finally {
             setPermission("6");
