@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,7 +45,10 @@ final class Company implements AutoCloseable {
         traffic = new Traffic(folder, List.of(Application.TIMED));
         network = new Network(folder.resolve("network"));
         Host desk = network.newHost();
-        nodes = new ThreeNodes(folder, desk, ThreeNodes.namedOnLoopback(desk, 3));
+        Map<String, Host> hosts = new HashMap<>();
+        ThreeNodes.onLoopback(desk)
+                .forEach((ip, host) -> hosts.put(ip.replace("127.0.0.", "mq"), host));
+        nodes = new ThreeNodes(folder, desk, hosts);
         site = Application.Site.of(nodes, desk);
     }
 

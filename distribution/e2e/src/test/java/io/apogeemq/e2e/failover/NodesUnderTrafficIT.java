@@ -289,7 +289,7 @@ class NodesUnderTrafficIT {
             IntStream.rangeClosed(1, machines)
                     .forEach(it -> hosts.put("mq" + it, network.newHost()));
         } else {
-            hosts.putAll(ThreeNodes.namedOnLoopback(desk, machines));
+            hosts.putAll(ThreeNodes.onLoopback(desk, machines));
         }
         nodes = new ThreeNodes(folder, desk, hosts, founders, Install.shared());
         nodes.configure(BROKER_SETTINGS);

@@ -42,7 +42,7 @@ class NodesUpgradeIT {
                 Traffic traffic = new Traffic(folder, applications)) {
             Host desk = network.newHost();
             try (ThreeNodes nodes =
-                    new ThreeNodes(folder, desk, ThreeNodes.namedOnLoopback(desk, 3), old)) {
+                    new ThreeNodes(folder, desk, ThreeNodes.onLoopback(desk), old)) {
                 nodes.configure(Application.QUICK_CHECKS);
                 nodes.names().forEach(node -> nodes.start(node, old));
                 nodes.mqadmin("checkNodes --wait 180");

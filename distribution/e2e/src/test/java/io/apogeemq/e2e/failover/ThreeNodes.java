@@ -106,12 +106,6 @@ public final class ThreeNodes implements AutoCloseable {
                 .collect(Collectors.toMap(ip -> ip, ip -> new Host(ip, desk.launcher())));
     }
 
-    /** The same as mq1, mq2 and so on. Only a JVM with the {@link #hostsOption} finds those names. */
-    static Map<String, Host> namedOnLoopback(Host desk, int count) {
-        return onLoopback(desk, count).values().stream()
-                .collect(Collectors.toMap(it -> it.ip().replace("127.0.0.", "mq"), it -> it));
-    }
-
     public List<String> names() {
         return List.copyOf(hosts.keySet());
     }
