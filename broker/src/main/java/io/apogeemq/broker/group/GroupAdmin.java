@@ -167,7 +167,7 @@ final class GroupAdmin {
     /** Handles UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST (225): all or none. */
     void createOrUpdateAll(RemotingCommand request, Reply reply) {
         save(
-                SubscriptionGroupList.fromJson(request.bodyBytes(), this::readUpdate)
+                SubscriptionGroupList.readWith(request.bodyBytes(), this::readUpdate)
                         .groupConfigList(),
                 reply);
         confirmations.answer(reply);

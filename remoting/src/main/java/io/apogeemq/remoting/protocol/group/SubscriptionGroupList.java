@@ -21,10 +21,10 @@ public record SubscriptionGroupList(List<SubscriptionGroupConfig> groupConfigLis
     }
 
     public static SubscriptionGroupList fromJson(byte[] body) {
-        return fromJson(body, SubscriptionGroupConfigJson::read);
+        return readWith(body, SubscriptionGroupConfigJson::read);
     }
 
-    public static SubscriptionGroupList fromJson(
+    public static SubscriptionGroupList readWith(
             byte[] body, Function<JsonObject, SubscriptionGroupConfig> reader) {
         return new SubscriptionGroupList(
                 WireJson.object(body).arrayOrEmpty("groupConfigList").toObjects(reader));
