@@ -228,6 +228,7 @@
                                         <include>io/apogeemq/node/Plan$*.class</include>
                                         <include>io/apogeemq/node/Plan.class</include>
                                         <include>io/apogeemq/node/Replacements.class</include>
+                                        <include>io/apogeemq/node/Zones.class</include>
                                     </includes>
                                 </filter>
                             </filters>
