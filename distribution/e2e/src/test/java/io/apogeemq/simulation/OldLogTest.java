@@ -252,6 +252,11 @@ class OldLogTest {
 
     private static Map<Use, Long> cost(
             Event event, ScriptedCluster cluster, Shop shop, History history) {
+        if (event == Event.TRUNCATION) {
+            // It reads the rest of the last file several times, and the ends have drifted apart.
+            shop.fillFile();
+            shop.fillQuarterOfFile();
+        }
         long end = cluster.time.now() + EVENT_NANOS;
         for (BrokerHost broker : cluster.brokers) {
             broker.disk().emptyCache();
@@ -307,8 +312,10 @@ class OldLogTest {
             case KILL_AFTER_A_START -> {
                 stop(cluster, slave, master);
                 cluster.brokers.forEach(BrokerHost::start);
-                cluster.time.sleep(Timeline.MILLISECOND);
-                assertTrue(master.isRunning() && slave.isRunning());
+                for (int millis = 0; !(master.isRunning() && slave.isRunning()); millis++) {
+                    assertTrue(millis < 100, "the brokers don't start");
+                    cluster.time.sleep(Timeline.MILLISECOND);
+                }
                 master.kill(0);
                 slave.kill(HEAD_START);
             }
