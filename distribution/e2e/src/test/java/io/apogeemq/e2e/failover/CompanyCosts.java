@@ -38,14 +38,15 @@ final class CompanyCosts {
 
     private void build() {
         noteHeap("empty");
-        tool("creating users", () -> company.declare("users"));
-        noteHeap("with users");
-        for (String part : List.of("topics", "groups")) {
+        // These come first, since the flush of the filled queues goes on into the next step.
+        for (String part : List.of("users", "topics", "groups")) {
             tool("creating " + part, () -> company.declare(part));
-            String filling = "filling " + part;
-            figures.put(
-                    filling + ", CPU s", measure(filling, () -> company.fill(part)).cpuSeconds());
             noteHeap("with " + part);
+        }
+        for (String part : List.of("topics", "groups")) {
+            double seconds = measure("filling " + part, () -> company.fill(part)).cpuSeconds();
+            figures.merge("filling, CPU s", seconds, Double::sum);
+            noteHeap("with filled " + part);
         }
         company.startCrowd();
         noteHeap("with clients");
