@@ -32,6 +32,7 @@ import org.apache.rocketmq.common.message.MessageQueue;
 final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderly {
     private static final String TOPIC = "orders";
     private static final int KEYS = 6;
+    private static final int MOST_STARTS = 20;
     private static final int PAUSE_MILLIS = 100;
     private static final int CLIENTS_DEFAULT_TIMEOUT_MILLIS = 3000;
 
@@ -92,11 +93,22 @@ final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderl
         return counts.toString().replaceAll("[{},]", "");
     }
 
+    /** The client's start fails if it happens to choose the dead NameServer. */
     private void join() throws Exception {
-        DefaultMQPushConsumer consumer = bench.member("billing");
-        consumer.subscribe(TOPIC, "*");
-        consumer.registerMessageListener(this);
-        consumer.start();
+        for (int attempt = 1; ; attempt++) {
+            DefaultMQPushConsumer consumer = bench.member("billing");
+            consumer.subscribe(TOPIC, "*");
+            consumer.registerMessageListener(this);
+            try {
+                consumer.start();
+                return;
+            } catch (IllegalStateException e) {
+                consumer.shutdown();
+                if (attempt == MOST_STARTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private void awaitMore(int messages) {
