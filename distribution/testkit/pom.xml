@@ -204,6 +204,7 @@
                                         <include>io/apogeemq/admin/doctor/*</include>
                                         <include>io/apogeemq/admin/fanout/*</include>
                                         <include>io/apogeemq/admin/finding/*</include>
+                                        <include>io/apogeemq/admin/lag/*</include>
                                         <include>io/apogeemq/admin/metadata/*</include>
                                         <include>io/apogeemq/admin/operation/*</include>
                                         <include>io/apogeemq/admin/output/*</include>
