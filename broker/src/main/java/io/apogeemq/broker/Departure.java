@@ -2,8 +2,8 @@ package io.apogeemq.broker;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.config.ReplicationKeys;
-import io.apogeemq.broker.replication.member.BrokerCalls;
-import io.apogeemq.broker.replication.member.Marks;
+import io.apogeemq.broker.member.BrokerCalls;
+import io.apogeemq.broker.member.Marks;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.remoting.client.Caller;

@@ -2,7 +2,7 @@ package io.apogeemq.broker;
 
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
 import io.apogeemq.broker.failover.Leadership;
-import io.apogeemq.broker.standby.site.Site;
+import io.apogeemq.broker.site.Site;
 
 /**
  * Where a broker stands with its role.

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.group.QueueLocks;
-import io.apogeemq.broker.group.lock.LockJournal;
+import io.apogeemq.broker.lock.LockJournal;
 import io.apogeemq.broker.send.SendConfig;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.budget.Account;

@@ -2,10 +2,10 @@ package io.apogeemq.broker.budget;
 
 import io.apogeemq.broker.broadcast.BroadcastFeature;
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupCharges;
 import io.apogeemq.broker.group.GroupConfigs;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.topic.TopicCharges;
 import io.apogeemq.broker.topic.TopicConfigs;

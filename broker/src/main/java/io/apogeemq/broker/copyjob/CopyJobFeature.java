@@ -9,11 +9,11 @@ import static io.apogeemq.remoting.code.RequestCode.READ_FOR_COPY;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.copier.CopyEngine;
+import io.apogeemq.broker.copier.JobTable;
 import io.apogeemq.broker.copyjob.redrive.DeadLetterSelection;
 import io.apogeemq.broker.copyjob.redrive.RedriveFeature;
 import io.apogeemq.broker.copyjob.redrive.RedriveTargets;
-import io.apogeemq.broker.copyjob.run.CopyEngine;
-import io.apogeemq.broker.copyjob.run.JobTable;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;

@@ -11,9 +11,9 @@ import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.START;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.STATUS;
 import static io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader.STOP;
 
-import io.apogeemq.broker.copyjob.run.CopyEngine;
-import io.apogeemq.broker.copyjob.run.Job;
-import io.apogeemq.broker.copyjob.run.JobSpec;
+import io.apogeemq.broker.copier.CopyEngine;
+import io.apogeemq.broker.copier.Job;
+import io.apogeemq.broker.copier.JobSpec;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.redelivery.PopRetries;
 import io.apogeemq.broker.state.Confirmations;

@@ -3,9 +3,9 @@ package io.apogeemq.broker.copyjob;
 import static io.apogeemq.common.access.Action.UPDATE;
 import static io.apogeemq.remoting.code.RequestRefused.invalid;
 
-import io.apogeemq.broker.copyjob.run.CopyEngine;
-import io.apogeemq.broker.copyjob.run.Job;
-import io.apogeemq.broker.copyjob.run.JobProgress;
+import io.apogeemq.broker.copier.CopyEngine;
+import io.apogeemq.broker.copier.Job;
+import io.apogeemq.broker.copier.JobProgress;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.ConsumerOffsets;

@@ -1,6 +1,6 @@
 package io.apogeemq.broker.copyjob;
 
-import io.apogeemq.broker.copyjob.run.SourceQueues;
+import io.apogeemq.broker.copier.SourceQueues;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.remoting.json.JsonObject;

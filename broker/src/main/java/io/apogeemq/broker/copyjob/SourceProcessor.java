@@ -1,7 +1,7 @@
 package io.apogeemq.broker.copyjob;
 
-import io.apogeemq.broker.copyjob.run.SourceBatch;
-import io.apogeemq.broker.copyjob.run.SourceQueues;
+import io.apogeemq.broker.copier.SourceBatch;
+import io.apogeemq.broker.copier.SourceQueues;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.state.Confirmations;

@@ -1,10 +1,10 @@
 package io.apogeemq.broker.core;
 
 import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.counters.StatsFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.history.DeliveryNotes;
-import io.apogeemq.broker.metrics.counters.StatsFeature;
 import io.apogeemq.broker.offset.OffsetFeature;
 import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.state.Holdings;

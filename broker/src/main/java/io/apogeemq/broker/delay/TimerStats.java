@@ -1,6 +1,6 @@
 package io.apogeemq.broker.delay;
 
-import io.apogeemq.broker.metrics.counters.RecentRate;
+import io.apogeemq.broker.counters.RecentRate;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Histogram;
 import io.apogeemq.store.timer.TimerStore;

@@ -6,8 +6,8 @@ import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_GET_GROUP_FORBIDD
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.StatsFeature;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.metrics.counters.StatsFeature;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.remoting.server.KeptRequest;
 import io.apogeemq.remoting.server.RequestProcessor;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.lookup.stored.ViewMessageProcessor;
+import io.apogeemq.broker.query.ViewMessageProcessor;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.MessageId;

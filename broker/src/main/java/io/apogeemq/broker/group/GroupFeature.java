@@ -32,7 +32,7 @@ import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.filter.FilterTable;
-import io.apogeemq.broker.lookup.stored.ViewMessageProcessor;
+import io.apogeemq.broker.query.ViewMessageProcessor;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicFeature;

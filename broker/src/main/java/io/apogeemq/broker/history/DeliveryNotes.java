@@ -1,11 +1,11 @@
 package io.apogeemq.broker.history;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.counters.StatsFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Roles;
 import io.apogeemq.broker.feature.RunsOn;
 import io.apogeemq.broker.group.GroupFeature;
-import io.apogeemq.broker.metrics.counters.StatsFeature;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.LightTopics;

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.history;
 
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.replication.member.BrokerCalls;
+import io.apogeemq.broker.member.BrokerCalls;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;

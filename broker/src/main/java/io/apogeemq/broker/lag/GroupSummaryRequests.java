@@ -1,9 +1,9 @@
 package io.apogeemq.broker.lag;
 
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.GroupFeature;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;

@@ -2,7 +2,7 @@ package io.apogeemq.broker.lag;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.topic.TopicConfigs;

@@ -1,8 +1,8 @@
 package io.apogeemq.broker.lag;
 
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.offset.Reader;
 import io.apogeemq.broker.topic.TopicConfigs;

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.lookup;
 
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.lookup.stored.QueryMessageProcessor;
+import io.apogeemq.broker.query.QueryMessageProcessor;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Deadline;

@@ -2,7 +2,7 @@ package io.apogeemq.broker.lookup;
 
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
-import io.apogeemq.broker.lookup.stored.ViewMessageProcessor;
+import io.apogeemq.broker.query.ViewMessageProcessor;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.transaction.TransactionFeature;

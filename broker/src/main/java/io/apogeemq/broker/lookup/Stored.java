@@ -1,6 +1,6 @@
 package io.apogeemq.broker.lookup;
 
-import io.apogeemq.broker.copyjob.run.CopyMark;
+import io.apogeemq.broker.copier.CopyMark;
 import io.apogeemq.broker.redelivery.PopRetries;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.message.MessageProperties;

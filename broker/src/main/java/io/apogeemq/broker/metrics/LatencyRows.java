@@ -1,6 +1,6 @@
 package io.apogeemq.broker.metrics;
 
-import io.apogeemq.broker.metrics.counters.Latencies;
+import io.apogeemq.broker.counters.Latencies;
 import io.apogeemq.common.concurrent.Histogram;
 import java.util.Locale;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.metrics;
 
+import io.apogeemq.broker.counters.Latencies;
 import io.apogeemq.broker.metrics.Family.Buckets;
-import io.apogeemq.broker.metrics.counters.Latencies;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.server.RequestTimes;

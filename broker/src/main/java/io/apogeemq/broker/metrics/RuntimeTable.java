@@ -3,10 +3,10 @@ package io.apogeemq.broker.metrics;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.BrokerStats;
+import io.apogeemq.broker.counters.Rates;
 import io.apogeemq.broker.delay.TimerStats;
 import io.apogeemq.broker.delay.Timers;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
-import io.apogeemq.broker.metrics.counters.Rates;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.config.ProductRelease;
 import io.apogeemq.remoting.command.RemotingCommand;

@@ -7,9 +7,9 @@ import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_RUNTIME_INFO;
 import static io.apogeemq.remoting.code.RequestCode.VIEW_BROKER_STATS_DATA;
 
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.StatsFeature;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.metrics.counters.StatsFeature;
 import io.apogeemq.broker.replication.FollowerFeature;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;

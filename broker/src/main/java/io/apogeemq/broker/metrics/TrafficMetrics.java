@@ -1,10 +1,10 @@
 package io.apogeemq.broker.metrics;
 
 import io.apogeemq.broker.config.MetricsKeys;
+import io.apogeemq.broker.counters.Inflow;
+import io.apogeemq.broker.counters.MessageType;
+import io.apogeemq.broker.counters.Outflow;
 import io.apogeemq.broker.metrics.Family.Buckets;
-import io.apogeemq.broker.metrics.counters.Inflow;
-import io.apogeemq.broker.metrics.counters.MessageType;
-import io.apogeemq.broker.metrics.counters.Outflow;
 import io.apogeemq.broker.transaction.OpenHalves;
 import io.apogeemq.common.concurrent.Histogram;
 import io.apogeemq.common.group.GroupName;

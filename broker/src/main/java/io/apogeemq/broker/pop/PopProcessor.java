@@ -2,10 +2,10 @@ package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.ack.AckPolicy;
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.history.DeliveryNotes;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.pull.Reads;
 import io.apogeemq.broker.pull.UnorderedReads;
 import io.apogeemq.broker.subscription.Sieve;

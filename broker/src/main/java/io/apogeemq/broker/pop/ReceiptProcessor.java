@@ -2,9 +2,9 @@ package io.apogeemq.broker.pop;
 
 import io.apogeemq.broker.broadcast.BroadcastFeature;
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.history.DeliveryNotes;
 import io.apogeemq.broker.history.Note;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.pop.Receipts.Validity;
 import io.apogeemq.broker.pull.Reads;
 import io.apogeemq.broker.topic.LightTopics;

@@ -2,16 +2,16 @@ package io.apogeemq.broker.pull;
 
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.flow.ReadQuotas;
 import io.apogeemq.broker.group.GroupConfigs;
 import io.apogeemq.broker.history.DeliveryNotes;
 import io.apogeemq.broker.history.Note;
-import io.apogeemq.broker.lookup.stored.PresentHost;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.offset.ClientOffsets;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.LogTruncation;
+import io.apogeemq.broker.query.PresentHost;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.subscription.Sieve;
 import io.apogeemq.common.concurrent.Workers;

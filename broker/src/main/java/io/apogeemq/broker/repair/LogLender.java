@@ -1,7 +1,7 @@
 package io.apogeemq.broker.repair;
 
 import io.apogeemq.broker.config.BrokerIdentity;
-import io.apogeemq.broker.replication.member.GroupMembers;
+import io.apogeemq.broker.member.GroupMembers;
 import io.apogeemq.common.access.AccessRules;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.concurrent.Workers;

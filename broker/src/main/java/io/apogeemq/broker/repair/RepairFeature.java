@@ -5,12 +5,12 @@ import static io.apogeemq.broker.feature.RunsOn.REPLICATION;
 import static io.apogeemq.remoting.code.RequestCode.READ_LOG;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.counters.StatsFeature;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.metrics.counters.StatsFeature;
+import io.apogeemq.broker.member.GroupMembers;
+import io.apogeemq.broker.member.Marks;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.OffsetFeature;
-import io.apogeemq.broker.replication.member.GroupMembers;
-import io.apogeemq.broker.replication.member.Marks;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;

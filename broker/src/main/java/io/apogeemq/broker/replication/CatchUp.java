@@ -2,7 +2,7 @@ package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.Master;
-import io.apogeemq.broker.replication.member.GroupMembers;
+import io.apogeemq.broker.member.GroupMembers;
 import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;

@@ -1,7 +1,7 @@
 package io.apogeemq.broker.replication;
 
-import io.apogeemq.broker.replication.member.BrokerCalls;
-import io.apogeemq.broker.replication.member.GroupMembers;
+import io.apogeemq.broker.member.BrokerCalls;
+import io.apogeemq.broker.member.GroupMembers;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;

@@ -4,7 +4,7 @@ import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.standby.site.Site;
+import io.apogeemq.broker.site.Site;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.command.CommandHeader;

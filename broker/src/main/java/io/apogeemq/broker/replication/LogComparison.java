@@ -1,6 +1,6 @@
 package io.apogeemq.broker.replication;
 
-import io.apogeemq.broker.replication.member.Marks;
+import io.apogeemq.broker.member.Marks;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaResponseHeader;
 import io.apogeemq.store.replica.CommonHistory;
 import io.apogeemq.store.replica.RecordMark;

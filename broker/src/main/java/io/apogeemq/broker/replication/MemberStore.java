@@ -1,9 +1,9 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.member.GroupMembers;
 import io.apogeemq.broker.repair.LogLender;
 import io.apogeemq.broker.repair.OtherMembers;
-import io.apogeemq.broker.replication.member.GroupMembers;
 import io.apogeemq.broker.state.FetchedLog;
 import io.apogeemq.broker.state.LogEnds;
 import io.apogeemq.broker.state.RecentCut;

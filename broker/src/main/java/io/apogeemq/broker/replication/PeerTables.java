@@ -1,6 +1,6 @@
 package io.apogeemq.broker.replication;
 
-import io.apogeemq.broker.replication.member.BrokerCalls;
+import io.apogeemq.broker.member.BrokerCalls;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;

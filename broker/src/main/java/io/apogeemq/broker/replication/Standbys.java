@@ -2,7 +2,7 @@ package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.standby.site.Site;
+import io.apogeemq.broker.site.Site;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;

@@ -2,7 +2,7 @@ package io.apogeemq.broker.salvage;
 
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.replication.Follower;
-import io.apogeemq.broker.standby.site.Site;
+import io.apogeemq.broker.site.Site;
 import io.apogeemq.broker.state.RestoredUntil;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;

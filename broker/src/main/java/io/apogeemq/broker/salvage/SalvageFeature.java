@@ -14,7 +14,7 @@ import static io.apogeemq.remoting.code.RequestCode.TRUNCATE_SALVAGED;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.replication.FollowerFeature;
-import io.apogeemq.broker.standby.site.Site;
+import io.apogeemq.broker.site.Site;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;

@@ -1,9 +1,9 @@
 package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.BrokerStats;
+import io.apogeemq.broker.counters.MessageType;
 import io.apogeemq.broker.group.ProducerGroups;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
-import io.apogeemq.broker.metrics.counters.MessageType;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;

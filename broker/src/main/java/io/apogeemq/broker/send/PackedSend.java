@@ -1,8 +1,8 @@
 package io.apogeemq.broker.send;
 
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.flow.SendRequests;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.send.dedup.FirstCopy;
 import io.apogeemq.common.message.BatchDecoder;
 import io.apogeemq.common.message.MessageId;

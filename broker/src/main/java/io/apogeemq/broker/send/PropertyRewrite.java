@@ -1,6 +1,6 @@
 package io.apogeemq.broker.send;
 
-import io.apogeemq.broker.metrics.counters.MessageType;
+import io.apogeemq.broker.counters.MessageType;
 import io.apogeemq.broker.redelivery.PropertyRoom;
 import io.apogeemq.broker.send.PropertyNames.Treatment;
 import io.apogeemq.common.message.MessageProperties;

@@ -2,9 +2,9 @@ package io.apogeemq.broker.standby;
 
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.replication.member.BrokerCalls;
-import io.apogeemq.broker.replication.member.GroupMembers;
-import io.apogeemq.broker.standby.site.Site;
+import io.apogeemq.broker.member.BrokerCalls;
+import io.apogeemq.broker.member.GroupMembers;
+import io.apogeemq.broker.site.Site;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;

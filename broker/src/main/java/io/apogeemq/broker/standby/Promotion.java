@@ -1,8 +1,8 @@
 package io.apogeemq.broker.standby;
 
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.standby.site.Site;
-import io.apogeemq.broker.standby.site.SiteChanges;
+import io.apogeemq.broker.site.Site;
+import io.apogeemq.broker.site.SiteChanges;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;

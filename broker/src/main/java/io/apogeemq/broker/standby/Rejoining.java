@@ -6,7 +6,7 @@ import io.apogeemq.broker.replication.Follower;
 import io.apogeemq.broker.replication.LogComparison;
 import io.apogeemq.broker.replication.LogComparison.Result;
 import io.apogeemq.broker.replication.Standbys;
-import io.apogeemq.broker.standby.site.Site;
+import io.apogeemq.broker.site.Site;
 import io.apogeemq.store.MessageStore;
 import java.io.IOException;
 import java.util.Optional;

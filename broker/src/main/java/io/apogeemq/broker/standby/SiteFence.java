@@ -2,8 +2,8 @@ package io.apogeemq.broker.standby;
 
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.replication.Standbys;
-import io.apogeemq.broker.standby.site.Site;
-import io.apogeemq.broker.standby.site.SiteChanges;
+import io.apogeemq.broker.site.Site;
+import io.apogeemq.broker.site.SiteChanges;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;

@@ -5,8 +5,8 @@ import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.common.access.Action.UPDATE;
 import static io.apogeemq.remoting.code.RequestCode.ACKNOWLEDGE_LOSS;
 
+import io.apogeemq.broker.counters.StatsFeature;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.metrics.counters.StatsFeature;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;

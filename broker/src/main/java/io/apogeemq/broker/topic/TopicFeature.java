@@ -21,9 +21,9 @@ import static io.apogeemq.remoting.code.RequestCode.LIST_TOPIC_SUMMARIES;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_TOPIC_LIST;
 
+import io.apogeemq.broker.counters.StatsFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
-import io.apogeemq.broker.metrics.counters.StatsFeature;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.common.topic.TopicConfig;

@@ -2,8 +2,8 @@ package io.apogeemq.broker.topic;
 
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.RetentionKeys;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.feature.FeatureHost;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.state.Confirmations;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.common.group.GroupName;

@@ -1,6 +1,6 @@
 package io.apogeemq.broker.topic;
 
-import io.apogeemq.broker.metrics.counters.BrokerStats;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;

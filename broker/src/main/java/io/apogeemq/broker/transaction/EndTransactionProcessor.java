@@ -3,9 +3,9 @@ package io.apogeemq.broker.transaction;
 import static io.apogeemq.remoting.protocol.transaction.CheckTransactionStateRequestHeader.COMMIT_ONLY;
 
 import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.group.ProducerGroups;
 import io.apogeemq.broker.group.TransactionSender;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.concurrent.LogThrottle;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.broker.replication.member.BrokerCalls;
+import io.apogeemq.broker.member.BrokerCalls;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;

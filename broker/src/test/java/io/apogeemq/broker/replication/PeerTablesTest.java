@@ -2,7 +2,7 @@ package io.apogeemq.broker.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.broker.replication.member.BrokerCalls;
+import io.apogeemq.broker.member.BrokerCalls;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.MessageQueue;

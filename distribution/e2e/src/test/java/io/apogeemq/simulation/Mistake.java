@@ -100,7 +100,7 @@ enum Mistake {
     IGNORES_THE_SETTINGS_OF_ITS_SET(
             NodeScenario.class,
             NodeChanges.FORGOTTEN,
-            "config/reconfigure/StoredSettings",
+            "reconfigure/StoredSettings",
             "row == null",
             "WRONG || $0"),
     DROPS_A_MEMBER_BEFORE_IT_ADDS_ONE(

@@ -1,6 +1,6 @@
 package io.apogeemq.broker.copyjob.redrive;
 
-import io.apogeemq.broker.copyjob.run.Selection;
+import io.apogeemq.broker.copier.Selection;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.group.GroupName;

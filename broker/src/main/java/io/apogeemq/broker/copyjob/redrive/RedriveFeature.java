@@ -4,7 +4,7 @@ import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.remoting.code.RequestCode.REDRIVE_DEAD_LETTERS;
 
-import io.apogeemq.broker.copyjob.run.CopyEngine;
+import io.apogeemq.broker.copier.CopyEngine;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.retry.deadletter.LetterTable;

@@ -1,9 +1,9 @@
 package io.apogeemq.broker.copyjob.redrive;
 
-import io.apogeemq.broker.copyjob.run.CopyEngine;
-import io.apogeemq.broker.copyjob.run.Job;
-import io.apogeemq.broker.copyjob.run.JobProgress;
-import io.apogeemq.broker.copyjob.run.JobSpec;
+import io.apogeemq.broker.copier.CopyEngine;
+import io.apogeemq.broker.copier.Job;
+import io.apogeemq.broker.copier.JobProgress;
+import io.apogeemq.broker.copier.JobSpec;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;

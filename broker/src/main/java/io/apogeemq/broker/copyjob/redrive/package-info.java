@@ -1,5 +1,5 @@
 /**
- * Sends dead letters again when an administrator asks for it. A redrive is a copy job ({@code broker.copyjob.run}) that selects dead
+ * Sends dead letters again when an administrator asks for it. A redrive is a copy job ({@code broker.copier}) that selects dead
  * letters, and skips what it can't send.
  *
  * <p>Door: {@link io.apogeemq.broker.copyjob.redrive.RedriveFeature}. Requests run on the admin executor.

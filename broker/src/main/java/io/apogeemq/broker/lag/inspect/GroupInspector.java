@@ -1,13 +1,13 @@
 package io.apogeemq.broker.lag.inspect;
 
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.flow.ReadQuotas;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerMember;
 import io.apogeemq.broker.group.GroupFeature;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.offset.ConsumerOffsets;
 import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.pop.PopFeature;

@@ -1,13 +1,13 @@
 package io.apogeemq.broker.lag.inspect;
 
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.flow.GroupPace;
 import io.apogeemq.broker.flow.ReadQuotas;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.ConsumerMember;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.lag.Backlog;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.group.ConsumeType;

@@ -1,9 +1,9 @@
 package io.apogeemq.broker.lag.inspect;
 
 import io.apogeemq.broker.core.Core;
+import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.group.ConsumerGroup;
 import io.apogeemq.broker.group.GroupFeature;
-import io.apogeemq.broker.metrics.counters.BrokerStats;
 import io.apogeemq.broker.offset.OpenMessages;
 import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.offset.Reader;

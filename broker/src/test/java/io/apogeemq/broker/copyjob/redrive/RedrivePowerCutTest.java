@@ -3,7 +3,7 @@ package io.apogeemq.broker.copyjob.redrive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.broker.copyjob.run.EngineFixture;
+import io.apogeemq.broker.copier.EngineFixture;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.common.Slow;

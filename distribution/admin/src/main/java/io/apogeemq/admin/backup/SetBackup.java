@@ -7,7 +7,7 @@ import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.config.RetentionKeys;
-import io.apogeemq.broker.config.reconfigure.SettingsTable;
+import io.apogeemq.broker.reconfigure.SettingsTable;
 import io.apogeemq.common.config.ByteSize;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.message.RecordLayout;

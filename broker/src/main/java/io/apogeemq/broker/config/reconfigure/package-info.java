@@ -1,6 +1,0 @@
-/**
- * Shows the settings of a running broker and changes them, also its role.
- *
- * <p>Door: {@link io.apogeemq.broker.config.reconfigure.ReconfigureFeature}. Requests run on admin threads.
- */
-package io.apogeemq.broker.config.reconfigure;

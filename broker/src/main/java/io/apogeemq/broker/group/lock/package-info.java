@@ -1,2 +1,0 @@
-/** Queue locks of orderly consumers that outlive an elected master. */
-package io.apogeemq.broker.group.lock;

@@ -1,0 +1,160 @@
+package io.apogeemq.broker.lock;
+
+import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.group.LockKeeper;
+import io.apogeemq.broker.group.QueueLocks;
+import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
+import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.append.AppendReceipt;
+import io.apogeemq.store.append.AppendRequest;
+import io.apogeemq.store.append.HostAddress;
+import io.apogeemq.store.read.TimeBoundary;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the queue locks of an elected master to the next one, through the topic rmq_sys_QUEUE_LOCKS.
+ * Each grant, renewal and release is a record with the body of the request. A grant is acknowledged
+ * like a message, so every broker that can be elected has it, and a replaced master grants nothing.
+ *
+ * <p>A restored lock lasts for the rest of its lease. A former slave allows for a clock that is ahead of its master's.
+ * After a start that is not known, but clients give up a lock after half of its lease, so clocks may differ by 30 s.
+ *
+ * <p>Threads: safe for any thread.
+ */
+public final class LockJournal implements LockKeeper {
+    private static final Logger log = LoggerFactory.getLogger(LockJournal.class);
+
+    private static final String TOPIC = TopicName.QUEUE_LOCKS;
+    private static final int QUEUES_PER_RECORD = 64;
+    private static final String RELEASED = "RELEASED";
+    private static final byte[] OF_GRANT = {};
+    private static final byte[] OF_RELEASE =
+            MessageProperties.EMPTY.with(RELEASED, "true").encodeToBytes();
+
+    private final QueueLocks locks;
+    private final MessageStore store;
+    private final HostAddress host;
+    private final AckPolicy ackPolicy;
+    private volatile boolean isRestored;
+
+    /** @param host this broker */
+    public LockJournal(
+            QueueLocks locks, MessageStore store, HostAddress host, AckPolicy ackPolicy) {
+        this.locks = locks;
+        this.store = store;
+        this.host = host;
+        this.ackPolicy = ackPolicy.withinClientPatience();
+    }
+
+    /** Restores the locks of earlier masters as soon as their records can be read. */
+    public void start(Executor reader) {
+        store.dispatched().reach(store.offsets().max()).thenRunAsync(this::restore, reader);
+    }
+
+    private void restore() {
+        try {
+            long since = store.now() - QueueLocks.LEASE_TIME.toMillis() - clockLeadMillis();
+            store.readToEnd(
+                    TOPIC,
+                    0,
+                    Math.max(0, store.offsetByTime(TOPIC, 0, since, TimeBoundary.LOWER)),
+                    slice ->
+                            RecordDecoder.decodeAll(slice.buffer().duplicate())
+                                    .forEach(this::apply));
+        } catch (RuntimeException e) { // otherwise no queue could ever be locked
+            log.error(
+                    "queue locks can't be restored, two orderly consumers may share a queue for 30 s",
+                    e);
+        }
+        isRestored = true;
+    }
+
+    private void apply(MessageExt record) {
+        LockBatchRequestBody change = WireJson.read(record.body(), LockBatchRequestBody.class);
+        if (record.properties().has(RELEASED)) {
+            locks.unlock(change.consumerGroup(), change.clientId(), change.mqSet());
+        } else {
+            locks.restore(change.consumerGroup(), change.clientId(), change.mqSet(), ageOf(record));
+        }
+    }
+
+    /** In doubt it is less. */
+    private Duration ageOf(MessageExt record) {
+        long age = store.ageMillis(record.physicalOffset(), record.storeTimestamp());
+        boolean isOwn = HostAddress.of(record.storeHost()).isSameAs(host);
+        return Duration.ofMillis(isOwn ? age : Math.max(0, age - clockLeadMillis()));
+    }
+
+    /** Limited, since a slave that has copied an old log seems far ahead too. */
+    private long clockLeadMillis() {
+        return Math.min(store.replicaLog().clockLeadMillis(), QueueLocks.LEASE_TIME.toMillis());
+    }
+
+    @Override
+    public void requireReady() {
+        if (!isRestored) {
+            throw new RequestRefused(
+                    ResponseCode.SERVICE_NOT_AVAILABLE,
+                    "this broker has just become the master and does not know the locks yet, try again");
+        }
+    }
+
+    @Override
+    public void locked(LockBatchRequestBody held, Reply reply, Supplier<RemotingCommand> answer) {
+        append(held, OF_GRANT);
+        ackPolicy.acknowledge(
+                store.offsets().max(),
+                true,
+                reply,
+                new AckPolicy.Answers() {
+                    @Override
+                    public RemotingCommand safe() {
+                        return answer.get();
+                    }
+
+                    @Override
+                    public RemotingCommand unsure(int responseCode, String reason) {
+                        return answer.get(); // every broker that can be elected has the grant
+                    }
+
+                    @Override
+                    public RemotingCommand inDoubt(int responseCode, String reason) {
+                        return RemotingCommand.response(
+                                ResponseCode.SERVICE_NOT_AVAILABLE,
+                                "the locks are not confirmed, another broker may be the master now; try again");
+                    }
+                });
+    }
+
+    @Override
+    public void unlocked(LockBatchRequestBody given) {
+        append(given, OF_RELEASE);
+    }
+
+    /** A record that the store refuses is left out: a full disk must not stop consumers. */
+    private void append(LockBatchRequestBody change, byte[] properties) {
+        List<MessageQueue> queues = change.mqSet().stream().distinct().toList();
+        for (int from = 0; from < queues.size(); from += QUEUES_PER_RECORD) {
+            int to = Math.min(from + QUEUES_PER_RECORD, queues.size());
+            byte[] body = change.with(queues.subList(from, to)).toJson();
+            store.append(
+                    AppendRequest.internal(TOPIC, host, store.now(), body, properties),
+                    new AppendReceipt());
+        }
+    }
+}

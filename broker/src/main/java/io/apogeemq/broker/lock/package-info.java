@@ -1,0 +1,2 @@
+/** Queue locks of orderly consumers that outlive an elected master. */
+package io.apogeemq.broker.lock;

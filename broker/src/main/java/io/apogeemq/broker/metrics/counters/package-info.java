@@ -1,7 +1,0 @@
-/**
- * Statistics: messages and bytes by topic and group, and their rates.
- *
- * <p>Door: {@link io.apogeemq.broker.metrics.counters.BrokerStats}. Sends and pulls count; a scheduler task
- * takes samples.
- */
-package io.apogeemq.broker.metrics.counters;

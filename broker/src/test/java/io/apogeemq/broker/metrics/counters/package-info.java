@@ -1,2 +1,0 @@
-/** Tests of the broker's package of the same name. */
-package io.apogeemq.broker.metrics.counters;
