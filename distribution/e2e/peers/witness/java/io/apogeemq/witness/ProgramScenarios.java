@@ -17,6 +17,9 @@ final class ProgramScenarios {
     static String shop(Bench bench) throws Exception {
         bench.withFixedNames("shop-").newTopic(1);
         sendAndConsume(bench, TOPIC, GROUP);
+        // Apache's tools call a group offline until its first commit, which can take ten seconds.
+        DefaultMQAdminExt admin = bench.admin();
+        Expect.success(() -> admin.examineConsumeStats(GROUP));
         return "";
     }
 
@@ -39,10 +42,9 @@ final class ProgramScenarios {
         Expect.equal(1, found.getMessageList().size(), "messages by key");
         Expect.equal(
                 message.getKeys(), admin.viewMessage(TOPIC, message.getMsgId()).getKeys(), "by id");
-        Expect.isTrue(
-                admin.messageTrackDetail(message).stream()
-                        .allMatch(it -> it.getExceptionDesc() == null),
-                "tracks");
+        var tracks = admin.messageTrackDetail(message);
+        Expect.equal(1, tracks.size(), "tracks");
+        Expect.equal(null, tracks.get(0).getExceptionDesc(), "the error of the track");
         var resent =
                 admin.consumeMessageDirectly(GROUP, memberOf(admin), TOPIC, message.getMsgId());
         Expect.equal("CR_SUCCESS", resent.getConsumeResult().name(), "the resend");
