@@ -41,6 +41,7 @@ final class TimerWheel {
 
     private final int slots;
     private final ByteBuffer[] pages; // null: all slots are empty
+    private final BitSet present = new BitSet(); // the pages that are not null
     private final BitSet changed = new BitSet();
     private final int[] checksums; // of the pages as last written, 0 for an empty one
     private final long[] firstUnits; // of the pages that are not stale
@@ -114,7 +115,8 @@ final class TimerWheel {
         long end = from + slots;
         for (long second = from; second < end; second++) {
             if (pages[pageOf(second)] == null) {
-                second += SLOTS_PER_PAGE - 1 - indexOf(second) % SLOTS_PER_PAGE;
+                int page = present.nextSetBit(pageOf(second));
+                second += (page < 0 ? slots : page * SLOTS_PER_PAGE) - 1 - indexOf(second);
             } else if (count(second) > 0) {
                 return second;
             }
@@ -138,8 +140,9 @@ final class TimerWheel {
     /** The earliest second, even if the wheel has turned more than once since. */
     private long earliest() {
         long earliest = Long.MAX_VALUE;
-        for (ByteBuffer page : pages) {
-            for (int slot = 0; page != null && slot < PAGE_BYTES; slot += SLOT_BYTES) {
+        for (int n = present.nextSetBit(0); n >= 0; n = present.nextSetBit(n + 1)) {
+            ByteBuffer page = pages[n];
+            for (int slot = 0; slot < PAGE_BYTES; slot += SLOT_BYTES) {
                 if (page.getLong(slot) != 0) {
                     earliest = Math.min(earliest, page.getLong(slot));
                 }
@@ -189,6 +192,7 @@ final class TimerWheel {
         int number = pageOf(second);
         if (pages[number] == null) {
             pages[number] = ByteBuffer.allocate(PAGE_BYTES);
+            present.set(number);
         }
         changed.set(number);
         stale.set(number);
@@ -215,6 +219,7 @@ final class TimerWheel {
                 if (!isEmpty(content)) {
                     int number = first + at / PAGE_BYTES;
                     pages[number] = copyOf(content);
+                    present.set(number);
                     stale.set(number);
                     size += unitsIn(content);
                     setChecksum(number, checksumOf(number, content));
@@ -236,6 +241,7 @@ final class TimerWheel {
         }
         checksum = 0;
         size = 0;
+        present.clear();
         changed.clear();
     }
 
@@ -252,6 +258,7 @@ final class TimerWheel {
             setChecksum(n, isEmpty ? 0 : checksumOf(n, pages[n]));
             if (isEmpty) {
                 pages[n] = null;
+                present.clear(n);
             }
         }
         changed.clear();
