@@ -12,6 +12,11 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.apogeemq.common.Slow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -214,6 +219,37 @@ class ModuleRulesTest {
                 .ignoreDependency(
                         resideInAPackage("io.apogeemq.console.templates.."),
                         resideInAPackage("io.apogeemq.console.templates.."))
+                .check(ours);
+    }
+
+    /** A folder counts with everything below it. */
+    @Test
+    void theBrokersFoldersFormNoCycle() {
+        slices().matching("io.apogeemq.broker.(*)..").should().beFreeOfCycles().check(ours);
+    }
+
+    @Test
+    void theBrokersFoldersKeepToTheLayersOfTheLayout() throws IOException {
+        String page = Files.readString(Path.of("../docs/internals/architecture/layout.md"));
+        String table = page.substring(page.indexOf("| layer |"), page.indexOf("### grpc"));
+        List<String> folders = new ArrayList<>();
+        List<String> above = List.of();
+        for (String row : table.strip().lines().skip(2).toList()) {
+            String[] cells = row.split("\\|", -1);
+            if (!cells[1].isBlank()) {
+                above = List.copyOf(folders);
+            }
+            for (String name : cells[2].replaceAll("[` ]", "").split(",", -1)) {
+                String folder = "io.apogeemq.broker." + name + "..";
+                forbid(folder, above.toArray(String[]::new));
+                folders.add(folder);
+            }
+        }
+        classes()
+                .that()
+                .resideInAPackage("io.apogeemq.broker.*..")
+                .should()
+                .resideInAnyPackage(folders.toArray(String[]::new))
                 .check(ours);
     }
 
