@@ -12,6 +12,7 @@ import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.archive.ArchiveLocation;
@@ -204,25 +205,25 @@ public final class ArchiveFeature {
             return Map.of();
         }
         return Map.of(
-                "apogee.archiveProblem",
+                StatusKeys.ARCHIVE_PROBLEM,
                 String.join("; ", problems()),
                 "apogee.archiveUploading",
                 writer.map(ArchiveWriter::uploading).orElse(""),
-                "apogee.archiveMostlyExpired",
+                StatusKeys.ARCHIVE_MOSTLY_EXPIRED,
                 archive.chains.all().stream()
                         .filter(it -> host.isMaster() && it.hasMostlyExpired())
                         .map(Chain::topic)
                         .limit(TOPICS_SHOWN)
                         .collect(Collectors.joining(", ")),
-                "apogee.archiveRescuedMessages",
+                StatusKeys.ARCHIVE_RESCUED_MESSAGES,
                 Long.toString(missing.rescuedMessages()),
-                "apogee.archiveRestored",
+                StatusKeys.ARCHIVE_RESTORED,
                 Boolean.toString(archive.chains.isRestored()),
-                "apogee.archiveSkippedMessages",
+                StatusKeys.ARCHIVE_SKIPPED_MESSAGES,
                 writer.map(ArchiveWriter::skippedMessages).orElse(0L).toString(),
-                "apogee.archiveForeignMessages",
+                StatusKeys.ARCHIVE_FOREIGN_MESSAGES,
                 foreign.messages(),
-                "apogee.archiveForeignObjects",
+                StatusKeys.ARCHIVE_FOREIGN_OBJECTS,
                 Long.toString(
                         foreign.found().stream().mapToLong(ArchiveStatus.Foreign::objects).sum()));
     }

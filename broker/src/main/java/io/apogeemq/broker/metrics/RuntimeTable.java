@@ -10,6 +10,7 @@ import io.apogeemq.broker.delay.Timers;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.config.ProductRelease;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.store.LogOffsets;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreState;
@@ -78,12 +79,12 @@ final class RuntimeTable {
         Duration up = Duration.ofMillis(clock.millis() - startedMillis);
         rows.put("brokerVersion", String.valueOf(RemotingCommand.VERSION));
         rows.put("brokerVersionDesc", VERSION_NAME);
-        rows.put("apogee.release", ProductRelease.NAME);
+        rows.put(StatusKeys.RELEASE, ProductRelease.NAME);
         rows.put("brokerActive", "true");
-        rows.put("bootTimestamp", String.valueOf(startedMillis));
+        rows.put(StatusKeys.BOOT_TIMESTAMP, String.valueOf(startedMillis));
         rows.put("startAcceptSendRequestTimeStamp", "0");
         rows.put(
-                "runtime",
+                StatusKeys.RUNTIME,
                 String.format(
                         Locale.ROOT,
                         "[ %d days, %d hours, %d minutes, %d seconds ]",
@@ -119,12 +120,12 @@ final class RuntimeTable {
     private void addStore(SortedMap<String, String> rows) {
         LogOffsets log = store.offsets();
         StoreStats now = store.stats();
-        put(rows, "commitLogMinOffset", log.min());
-        put(rows, "commitLogMaxOffset", log.max());
-        put(rows, "earliestMessageTimeStamp", store.earliestStoreTimestamp());
+        put(rows, StatusKeys.COMMIT_LOG_MIN_OFFSET, log.min());
+        put(rows, StatusKeys.COMMIT_LOG_MAX_OFFSET, log.max());
+        put(rows, StatusKeys.EARLIEST_MESSAGE_TIMESTAMP, store.earliestStoreTimestamp());
         long logAhead = store.highestStoreTimestamp() - clock.millis();
         if (logAhead > 0) {
-            put(rows, "apogee.storeAheadMillis", logAhead);
+            put(rows, StatusKeys.STORE_AHEAD_MILLIS, logAhead);
         }
         put(rows, "dispatchBehindBytes", now.dispatchLagBytes());
         put(rows, "dispatchMaxBuffer", 0);
@@ -137,20 +138,20 @@ final class RuntimeTable {
         put(rows, "apogee.badQueueEntries", now.badEntries());
         put(rows, "apogee.damagedRecordsRead", now.damagedRecords());
         put(rows, "apogee.forces", now.forces());
-        rows.put("apogee.storeState", stateText(store.state()));
+        rows.put(StatusKeys.STORE_STATE, stateText(store.state()));
         List<String> troubles = store.troubles();
         rows.put("apogee.storeTroubles", troubles.isEmpty() ? "none" : String.join("; ", troubles));
         put(rows, "apogee.damagedLogRanges", store.damage().skippedRanges().size());
-        put(rows, "apogee.damagedLogBytes", store.damage().skippedBytes());
-        put(rows, "apogee.lostLogBytes", store.damage().lostBytes());
+        put(rows, StatusKeys.DAMAGED_LOG_BYTES, store.damage().skippedBytes());
+        put(rows, StatusKeys.LOST_LOG_BYTES, store.damage().lostBytes());
         Map<Path, Long> rebuilt = store.damage().rebuiltMillis();
         if (!rebuilt.isEmpty()) {
             rows.put(
-                    "apogee.rebuiltFiles",
+                    StatusKeys.REBUILT_FILES,
                     rebuilt.keySet().stream()
                             .map(Path::toString)
                             .collect(Collectors.joining(", ")));
-            put(rows, "apogee.rebuiltTimestamp", Collections.max(rebuilt.values()));
+            put(rows, StatusKeys.REBUILT_TIMESTAMP, Collections.max(rebuilt.values()));
         }
         put(rows, "apogee.undispatchableRecords", now.undispatchable());
         addVerification(rows, now.scrub());
@@ -181,7 +182,7 @@ final class RuntimeTable {
 
     private static String stateText(StoreState state) {
         return state instanceof StoreState.NotWritable not
-                ? "takes no messages: " + not.reason() + ", " + not.detail()
+                ? StatusKeys.STORE_REFUSES + not.reason() + ", " + not.detail()
                 : "writable";
     }
 
@@ -193,23 +194,23 @@ final class RuntimeTable {
             rootDisk = store.retention().rootDisk();
         } catch (IOException e) {
             // The other rows are needed most when a disk is broken.
-            put(rows, "commitLogDiskRatio", -1);
-            put(rows, "consumeQueueDiskRatio", -1);
+            put(rows, StatusKeys.COMMIT_LOG_DISK_RATIO, -1);
+            put(rows, StatusKeys.CONSUME_QUEUE_DISK_RATIO, -1);
             return;
         }
         String heldBy = store.retention().holds().blockers();
         rows.put("apogee.logHeldBy", heldBy.isEmpty() ? "nothing" : heldBy);
         rows.put(
-                "apogee.diskFreeBytes",
+                StatusKeys.DISK_FREE_BYTES,
                 Long.toString(Math.min(logDisk.usableBytes(), rootDisk.usableBytes())));
         if (store.neighbours().stores() > 1) {
-            put(rows, "apogee.logDiskId", store.neighbours().diskId());
+            put(rows, StatusKeys.LOG_DISK_ID, store.neighbours().diskId());
         }
-        rows.put("commitLogDiskRatio", ratio(logDisk));
+        rows.put(StatusKeys.COMMIT_LOG_DISK_RATIO, ratio(logDisk));
         rows.put("commitLogDiskRatio_" + logDisk.path(), ratio(logDisk));
-        rows.put("consumeQueueDiskRatio", ratio(rootDisk));
+        rows.put(StatusKeys.CONSUME_QUEUE_DISK_RATIO, ratio(rootDisk));
         rows.put(
-                "commitLogDirCapacity",
+                StatusKeys.COMMIT_LOG_DIR_CAPACITY,
                 "Total : "
                         + size(logDisk.totalBytes())
                         + ", Free : "

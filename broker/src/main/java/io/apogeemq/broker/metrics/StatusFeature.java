@@ -15,6 +15,7 @@ import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.BrokerStatsData;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.protocol.admin.ViewBrokerStatsDataRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.server.Reply;
@@ -36,7 +37,7 @@ public final class StatusFeature {
                     Map<String, String> rows = new TreeMap<>(runtime.rows());
                     host.guard()
                             .refusedClient(reply.rights())
-                            .ifPresent(it -> rows.put("apogee.refusedClient", it));
+                            .ifPresent(it -> rows.put(StatusKeys.REFUSED_CLIENT, it));
                     reply.succeedWith(new KvTable(rows));
                 },
                 Permission.cluster(GET),

@@ -15,6 +15,7 @@ import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaRequestHeader;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -111,18 +112,19 @@ public final class RepairFeature {
         List<DamageReports.Passed> passed = repairs.reports().passed();
         Map<String, String> rows = new HashMap<>();
         if (counts.repairs() > 0) {
-            rows.put("apogee.repairedLogBytes", String.valueOf(counts.bytes()));
-            rows.put("apogee.repairedTimestamp", String.valueOf(counts.lastMillis()));
+            rows.put(StatusKeys.REPAIRED_LOG_BYTES, String.valueOf(counts.bytes()));
+            rows.put(StatusKeys.REPAIRED_TIMESTAMP, String.valueOf(counts.lastMillis()));
             rows.put("apogee.repairMillis", String.valueOf(counts.lastTook().toMillis()));
         }
         if (!lost.isEmpty()) {
-            rows.put("apogee.unrepairedLogBytes", String.valueOf(repairs.reports().lostBytes()));
             rows.put(
-                    "apogee.unrepairedLog",
+                    StatusKeys.UNREPAIRED_LOG_BYTES, String.valueOf(repairs.reports().lostBytes()));
+            rows.put(
+                    StatusKeys.UNREPAIRED_LOG,
                     listed(lost, it -> it.from() + "-" + it.to() + " (" + it.why() + ")"));
         }
         if (!passed.isEmpty()) {
-            rows.put("apogee.skippedMessages", listed(passed, this::describe));
+            rows.put(StatusKeys.SKIPPED_MESSAGES, listed(passed, this::describe));
         }
         return rows;
     }

@@ -5,6 +5,7 @@ import io.apogeemq.broker.replication.Standbys;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.broker.site.SiteChanges;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import java.io.IOException;
@@ -80,9 +81,9 @@ public final class SiteFence {
     Map<String, String> rows(Standbys standbys) {
         return host.isMaster() && isMissing(standbys)
                 ? Map.of(
-                        "apogee.standbyMissing",
+                        StatusKeys.STANDBY_MISSING,
                         seen,
-                        "apogee.otherSiteActive",
+                        StatusKeys.OTHER_SITE_ACTIVE,
                         Boolean.toString(hasRival))
                 : Map.of();
     }

@@ -27,6 +27,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch.Step;
@@ -214,18 +215,18 @@ public final class StandbyFeature {
                 .map(
                         it ->
                                 Map.of(
-                                        "apogee.standbyOf",
+                                        StatusKeys.STANDBY_OF,
                                         String.join(";", site.otherNameServers()),
-                                        "apogee.standbyConnected",
+                                        StatusKeys.STANDBY_CONNECTED,
                                         Boolean.toString(it.isConnected()),
-                                        "apogee.standbyHandedOver",
+                                        StatusKeys.STANDBY_HANDED_OVER,
                                         Boolean.toString(site.lastSwitch().isHandedTo(site.name())),
-                                        "apogee.standbyReplaced",
+                                        StatusKeys.STANDBY_REPLACED,
                                         Boolean.toString(site.isReplaced()),
-                                        "apogee.standbyLagSeconds",
+                                        StatusKeys.STANDBY_LAG_SECONDS,
                                         String.format(
                                                 Locale.ROOT, "%.3f", it.millisBehind() / 1000.0),
-                                        "apogee.standbyProblems",
+                                        StatusKeys.STANDBY_PROBLEMS,
                                         String.join("; ", it.problems())))
                 .orElse(Map.of());
     }

@@ -11,6 +11,7 @@ import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.AcknowledgeLossHeader;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.loss.Loss;
 import io.apogeemq.store.loss.Losses;
@@ -65,13 +66,13 @@ public final class LossFeature {
         reported.forEach(it -> byCause.merge(name(it.cause()), it.messages(), Tally::plus));
         Map<String, String> rows = new HashMap<>();
         byCause.forEach(
-                (cause, messages) -> rows.put("apogee.lostMessages." + cause, text(messages)));
+                (cause, messages) -> rows.put(StatusKeys.LOST_MESSAGES + cause, text(messages)));
         reported.stream()
                 .mapToLong(Loss::number)
                 .max()
-                .ifPresent(it -> rows.put("apogee.lastLoss", String.valueOf(it)));
+                .ifPresent(it -> rows.put(StatusKeys.LAST_LOSS, String.valueOf(it)));
         if (reported.stream().anyMatch(this::isPartlyKept)) {
-            rows.put("apogee.salvageableEnd", "true");
+            rows.put(StatusKeys.SALVAGEABLE_END, "true");
         }
         return rows;
     }

@@ -4,9 +4,13 @@ import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.lag.RouteGap;
 import io.apogeemq.admin.lag.RouteGaps;
+import io.apogeemq.admin.operation.SettingValue;
 import io.apogeemq.admin.output.BrokerRow;
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.remoting.protocol.admin.SettingRows;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
@@ -97,13 +101,24 @@ record BrokerFacts(
         return settings.answer().map(all -> all.get(name)).orElse("");
     }
 
+    String setting(ConfigKey key) {
+        return setting(key.name());
+    }
+
+    /** The same, as {@link SettingValue} types it. */
+    Object value(ConfigKey key) {
+        return SettingValue.of(key.name(), setting(key));
+    }
+
     /** It has the id of a master, but copies the log of another site. */
     boolean isStandby() {
         return isStandby(status);
     }
 
     static boolean isStandby(Asked<StatusRows> status) {
-        return status.answer().filter(it -> it.rows().containsKey("apogee.standbyOf")).isPresent();
+        return status.answer()
+                .filter(it -> it.rows().containsKey(StatusKeys.STANDBY_OF))
+                .isPresent();
     }
 
     /** The settings that its replica set has stored; empty unless it runs on a node of an active site. */
@@ -116,6 +131,6 @@ record BrokerFacts(
     }
 
     boolean isElected() {
-        return Boolean.parseBoolean(setting("enableControllerMode"));
+        return Boolean.parseBoolean(setting(ReplicationKeys.ENABLE_CONTROLLER_MODE));
     }
 }

@@ -6,6 +6,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.remoting.protocol.controller.Undecided;
@@ -170,8 +171,9 @@ public final class ChangingNodes {
         if (UNLIKE.contains(finding.kind())) {
             return isInTransit(address)
                     || isInTransit(finding.text("other"))
-                    || finding.text("key").equals("controllerAddr")
-                    || (finding.text("key").equals("minInSyncReplicas") && !isSettled());
+                    || finding.text("key").equals(ReplicationKeys.CONTROLLER_ADDR.name())
+                    || (finding.text("key").equals(ReplicationKeys.MIN_IN_SYNC_REPLICAS.name())
+                            && !isSettled());
         }
         return switch (finding.kind()) {
             case SLAVE_OUT_OF_SYNC ->

@@ -5,6 +5,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -64,7 +65,7 @@ final class ClockSkew implements Check {
 
     /** This also finds a clock that has no other to compare with, and that of a standby's active site. */
     private static void compareWithLog(BrokerFacts broker, StatusRows status, Findings findings) {
-        long ahead = status.number("apogee.storeAheadMillis").orElse(0.0).longValue();
+        long ahead = status.number(StatusKeys.STORE_AHEAD_MILLIS).orElse(0.0).longValue();
         if (ahead > TOLERANCE_MILLIS) {
             findings.add(
                     Finding.of(Kind.CLOCK_SKEW, Severity.NOTE, broker.about())

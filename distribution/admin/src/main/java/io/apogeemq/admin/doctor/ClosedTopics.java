@@ -7,7 +7,7 @@ import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.admin.finding.Severity;
-import io.apogeemq.admin.operation.SettingValue;
+import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
@@ -191,8 +191,7 @@ final class ClosedTopics implements Check {
     }
 
     private static Finding.Builder ofBroker(Finding.Builder finding, BrokerFacts master) {
-        if (SettingValue.of("brokerPermission", master.setting("brokerPermission"))
-                        instanceof Integer perm
+        if (master.value(BrokerConfigKeys.BROKER_PERMISSION) instanceof Integer perm
                 && !QueuePermission.isWritable(perm)) {
             return finding.variant("broker")
                     .command(
@@ -200,7 +199,7 @@ final class ClosedTopics implements Check {
                             "-b",
                             master.node().address(),
                             "-k",
-                            "brokerPermission",
+                            BrokerConfigKeys.BROKER_PERMISSION.name(),
                             "-v",
                             Integer.toString(perm | QueuePermission.WRITE));
         }

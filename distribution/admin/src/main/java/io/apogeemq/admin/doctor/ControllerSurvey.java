@@ -3,6 +3,7 @@ package io.apogeemq.admin.doctor;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Registry;
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.node.Plan;
@@ -98,8 +99,12 @@ final class ControllerSurvey {
         for (Asked<Map<String, String>> broker : brokers) {
             Map<String, String> settings = broker.answer().orElse(Map.of());
             SortedSet<String> named =
-                    new TreeSet<>(words(settings.getOrDefault("controllerAddr", "")));
-            if (Boolean.parseBoolean(settings.get("enableControllerMode")) && !named.isEmpty()) {
+                    new TreeSet<>(
+                            words(
+                                    settings.getOrDefault(
+                                            ReplicationKeys.CONTROLLER_ADDR.name(), "")));
+            if (Boolean.parseBoolean(settings.get(ReplicationKeys.ENABLE_CONTROLLER_MODE.name()))
+                    && !named.isEmpty()) {
                 var overlapping =
                         groups.stream().filter(it -> !Collections.disjoint(it, named)).toList();
                 overlapping.forEach(named::addAll);

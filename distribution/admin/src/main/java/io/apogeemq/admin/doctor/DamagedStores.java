@@ -4,6 +4,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 
 /** Brokers whose disk has lost files or parts of the log. They work again, so nothing else shows it. */
 final class DamagedStores implements Check {
@@ -16,37 +17,45 @@ final class DamagedStores implements Check {
 
     private static void check(BrokerFacts broker, StatusRows status, Findings findings) {
 
-        long bytes = whole(status, "apogee.damagedLogBytes") + whole(status, "apogee.lostLogBytes");
+        long bytes =
+                whole(status, StatusKeys.DAMAGED_LOG_BYTES)
+                        + whole(status, StatusKeys.LOST_LOG_BYTES);
         if (bytes > 0) {
             findings.add(
-                    finding(broker, status.severitySince(whole(status, "bootTimestamp")))
+                    finding(broker, status.severitySince(whole(status, StatusKeys.BOOT_TIMESTAMP)))
                             .variant("log")
                             .bytes("bytes", bytes));
         }
-        long repaired = whole(status, "apogee.repairedLogBytes");
+        long repaired = whole(status, StatusKeys.REPAIRED_LOG_BYTES);
         if (repaired > 0) {
             findings.add(
-                    finding(broker, status.severitySince(whole(status, "apogee.repairedTimestamp")))
+                    finding(
+                                    broker,
+                                    status.severitySince(
+                                            whole(status, StatusKeys.REPAIRED_TIMESTAMP)))
                             .variant("repaired")
                             .bytes("bytes", repaired));
         }
-        long unrepaired = whole(status, "apogee.unrepairedLogBytes");
+        long unrepaired = whole(status, StatusKeys.UNREPAIRED_LOG_BYTES);
         if (unrepaired > 0) {
             findings.add(
                     finding(broker, Severity.WARNING)
                             .variant("unrepaired")
                             .bytes("bytes", unrepaired)
-                            .text("ranges", status.text("apogee.unrepairedLog")));
+                            .text("ranges", status.text(StatusKeys.UNREPAIRED_LOG)));
         }
-        String skipped = status.text("apogee.skippedMessages");
+        String skipped = status.text(StatusKeys.SKIPPED_MESSAGES);
         if (!skipped.isEmpty()) {
             findings.add(
                     finding(broker, Severity.WARNING).variant("skipped").text("messages", skipped));
         }
-        String files = status.text("apogee.rebuiltFiles");
+        String files = status.text(StatusKeys.REBUILT_FILES);
         if (!files.isEmpty()) {
             findings.add(
-                    finding(broker, status.severitySince(whole(status, "apogee.rebuiltTimestamp")))
+                    finding(
+                                    broker,
+                                    status.severitySince(
+                                            whole(status, StatusKeys.REBUILT_TIMESTAMP)))
                             .text("files", files));
         }
     }

@@ -8,6 +8,7 @@ import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.store.retention.RetentionConfig;
 import java.time.Duration;
@@ -86,13 +87,16 @@ final class DiskSpace implements Check {
         StatusRows status = broker.status().answer().orElseThrow();
         return List.of(
                 NodeLayout.hostOf(broker.node().address()),
-                status.text("apogee.logDiskId"),
+                status.text(StatusKeys.LOG_DISK_ID),
                 status.logDisk().map(StatusRows.Disk::totalBytes));
     }
 
     /** Apache's broker and our older releases, which lack this row, cut both ratios to their defaults. */
     private static Map<String, String> inEffect(Map<String, String> settings, BrokerFacts broker) {
-        if (broker.status().answer().flatMap(it -> it.number("apogee.diskFreeBytes")).isPresent()) {
+        if (broker.status()
+                .answer()
+                .flatMap(it -> it.number(StatusKeys.DISK_FREE_BYTES))
+                .isPresent()) {
             return settings;
         }
         RetentionConfig asked = retention(settings);
@@ -125,18 +129,23 @@ final class DiskSpace implements Check {
 
     /** Of the fuller disk; a broker that can't measure says -1. */
     private static Optional<Double> usedRatio(StatusRows status) {
-        return status.number("commitLogDiskRatio")
+        return status.number(StatusKeys.COMMIT_LOG_DISK_RATIO)
                 .filter(ratio -> ratio >= 0)
-                .map(ratio -> Math.max(ratio, status.number("consumeQueueDiskRatio").orElse(0.0)));
+                .map(
+                        ratio ->
+                                Math.max(
+                                        ratio,
+                                        status.number(StatusKeys.CONSUME_QUEUE_DISK_RATIO)
+                                                .orElse(0.0)));
     }
 
     private static Optional<Log> log(StatusRows status) {
         double bytes =
-                status.number("commitLogMaxOffset").orElse(0.0)
-                        - status.number("commitLogMinOffset").orElse(0.0);
+                status.number(StatusKeys.COMMIT_LOG_MAX_OFFSET).orElse(0.0)
+                        - status.number(StatusKeys.COMMIT_LOG_MIN_OFFSET).orElse(0.0);
         long now = status.clockMillis().orElse(status.answeredMillis());
         long oldest =
-                status.number("earliestMessageTimeStamp")
+                status.number(StatusKeys.EARLIEST_MESSAGE_TIMESTAMP)
                         .filter(it -> it > 0)
                         .map(Double::longValue)
                         .orElse(now);

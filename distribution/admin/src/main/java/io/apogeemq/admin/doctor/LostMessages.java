@@ -4,6 +4,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -11,8 +12,6 @@ import java.util.stream.Stream;
 
 /** Confirmed messages that can't be read. Those that salvage brings back come first. */
 final class LostMessages implements Check {
-    private static final String ROW = "apogee.lostMessages.";
-
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
         // An acknowledgement of another loss would give these up too, or hide that they are
@@ -24,7 +23,7 @@ final class LostMessages implements Check {
                         .collect(Collectors.toSet());
         for (String cause : List.of("tail", "displaced", "end", "forced", "damaged")) {
             for (BrokerFacts broker : cluster.brokers()) {
-                if (!row(broker, ROW + cause).isEmpty()) {
+                if (!row(broker, StatusKeys.LOST_MESSAGES + cause).isEmpty()) {
                     findings.add(
                             loss(broker, cause, salvageable.contains(broker.node().brokerName())));
                 }
@@ -33,19 +32,22 @@ final class LostMessages implements Check {
     }
 
     private static boolean hasSalvage(BrokerFacts broker) {
-        return Stream.of(ROW + "tail", ROW + "displaced", "apogee.salvageableEnd")
+        return Stream.of(
+                        StatusKeys.LOST_MESSAGES + "tail",
+                        StatusKeys.LOST_MESSAGES + "displaced",
+                        StatusKeys.SALVAGEABLE_END)
                 .anyMatch(it -> !row(broker, it).isEmpty());
     }
 
     private static Finding.Builder loss(BrokerFacts broker, String cause, boolean isSalvageable) {
-        String upTo = row(broker, "apogee.lastLoss");
+        String upTo = row(broker, StatusKeys.LAST_LOSS);
         String[] salvage = {"salvage", "-c", broker.node().cluster()};
         String[] acknowledge = {"acknowledgeLoss", "-b", broker.node().address(), "--upTo", upTo};
         boolean isDamage = cause.equals("damaged");
         Finding.Builder loss =
                 Finding.of(Kind.MESSAGES_LOST, Severity.WARNING, broker.about())
                         .variant(isDamage ? "" : cause)
-                        .text("messages", row(broker, ROW + cause));
+                        .text("messages", row(broker, StatusKeys.LOST_MESSAGES + cause));
         if (isSalvageable) {
             return loss.text("upTo", upTo).command(salvage).alternative(acknowledge);
         }

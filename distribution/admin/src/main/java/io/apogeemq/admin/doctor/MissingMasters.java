@@ -5,6 +5,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.protocol.inspect.WaitingBroker;
 import java.util.HashSet;
@@ -47,7 +48,8 @@ final class MissingMasters implements Check {
                                     "slaves",
                                     members.stream().map(it -> it.node().address()).toList());
             if (first.isElected()) {
-                String controller = first.setting("controllerAddr").split("[;,]", -1)[0].strip();
+                String controller =
+                        first.setting(ReplicationKeys.CONTROLLER_ADDR).split("[;,]", -1)[0].strip();
                 finding.variant("elected").command("getSyncStateSet", "-a", controller, "-b", name);
             }
             findings.add(finding);

@@ -4,7 +4,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
-import io.apogeemq.admin.operation.SettingValue;
+import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.common.topic.Retention;
 import io.apogeemq.common.topic.TopicAttributes;
 import io.apogeemq.remoting.json.WireJson;
@@ -74,8 +74,7 @@ final class MissingSettings implements Check {
         Map<String, List<Kept>> byTopic = new TreeMap<>();
         masters.forEach(
                 (master, settings) -> {
-                    if (SettingValue.of("fileReservedTime", master.setting("fileReservedTime"))
-                            instanceof Duration usual) {
+                    if (master.value(RetentionKeys.FILE_RESERVED_TIME) instanceof Duration usual) {
                         settings.stream()
                                 .filter(it -> it.kind().equals(Setting.TOPIC))
                                 .forEach(

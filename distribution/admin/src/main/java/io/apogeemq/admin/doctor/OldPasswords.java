@@ -7,6 +7,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.remoting.access.Administrator;
@@ -105,7 +106,10 @@ public final class OldPasswords implements Check {
             topology.registry()
                     .answers()
                     .forEach(it -> add(servers, About.server(it.server()), broker, it));
-            String controllers = own.answer().orElse(Map.of()).getOrDefault("controllerAddr", "");
+            String controllers =
+                    own.answer()
+                            .orElse(Map.of())
+                            .getOrDefault(ReplicationKeys.CONTROLLER_ADDR.name(), "");
             topology.controllers().stream()
                     .map(Quorum::members)
                     .filter(

@@ -4,6 +4,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.protocol.inspect.Refused;
 import io.apogeemq.remoting.protocol.inspect.Vitals;
 import java.util.List;
@@ -15,7 +16,10 @@ final class RefusedClients implements Check {
     public void run(ClusterFacts cluster, Findings findings) {
         for (BrokerFacts broker : cluster.brokers()) {
             String refusal =
-                    broker.status().answer().map(it -> it.text("apogee.refusedClient")).orElse("");
+                    broker.status()
+                            .answer()
+                            .map(it -> it.text(StatusKeys.REFUSED_CLIENT))
+                            .orElse("");
             if (!refusal.isEmpty() && !isOfTool(refusal, cluster.vitals().of(broker.about()))) {
                 findings.add(
                         Finding.of(Kind.CLIENT_REFUSED, Severity.WARNING, broker.about())

@@ -2,6 +2,7 @@ package io.apogeemq.admin.doctor;
 
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.output.BrokerRow;
+import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
@@ -128,7 +129,7 @@ public record ServerHealth(
     /** A broker may be listed under its external address. */
     private static boolean runsOn(String node, BrokerFacts broker) {
         return node.equals(NodeLayout.hostOf(broker.node().address()))
-                || node.equals(broker.setting("brokerIP1"));
+                || node.equals(broker.setting(BrokerConfigKeys.BROKER_IP1));
     }
 
     private static State stateOf(List<BrokerFacts> own, ClusterFacts cluster) {
@@ -148,7 +149,9 @@ public record ServerHealth(
         List<String> addresses =
                 List.of(
                         slave.node().address(),
-                        slave.setting("brokerIP1") + ':' + slave.setting("listenPort"));
+                        slave.setting(BrokerConfigKeys.BROKER_IP1)
+                                + ':'
+                                + slave.setting(BrokerConfigKeys.LISTEN_PORT));
         return cluster.masters().stream()
                 .filter(it -> it.node().brokerName().equals(slave.node().brokerName()))
                 .flatMap(it -> it.replication().answer().stream())

@@ -1,6 +1,6 @@
 package io.apogeemq.admin.doctor;
 
-import io.apogeemq.admin.operation.SettingValue;
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import java.util.List;
 import java.util.Optional;
@@ -61,8 +61,7 @@ enum SetService {
 
     /** A master may not have noticed yet that its slaves are gone, or not tell this user. */
     private static int neededCopies(BrokerFacts master, NodeLayout layout) {
-        return SettingValue.of("minInSyncReplicas", master.setting("minInSyncReplicas"))
-                        instanceof Integer own
+        return master.value(ReplicationKeys.MIN_IN_SYNC_REPLICAS) instanceof Integer own
                 ? own
                 : layout.now().minInSyncReplicas();
     }

@@ -5,6 +5,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.time.Instant;
@@ -53,7 +54,8 @@ final class SlavesOutOfSync implements Check {
     }
 
     private static boolean needsSlave(BrokerFacts master) {
-        return !master.isElected() && master.setting("brokerRole").equalsIgnoreCase("SYNC_MASTER");
+        return !master.isElected()
+                && master.setting(BrokerConfigKeys.BROKER_ROLE).equalsIgnoreCase("SYNC_MASTER");
     }
 
     private static void compare(

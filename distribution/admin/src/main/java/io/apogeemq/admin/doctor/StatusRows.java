@@ -1,6 +1,7 @@
 package io.apogeemq.admin.doctor;
 
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +37,7 @@ public record StatusRows(Map<String, String> rows, long askedMillis, long answer
 
     /** The broker's time, as its start plus its uptime. That is rounded to seconds. */
     Optional<Long> clockMillis() {
-        Matcher up = UPTIME.matcher(text("runtime"));
+        Matcher up = UPTIME.matcher(text(StatusKeys.RUNTIME));
         if (!up.find()) {
             return Optional.empty();
         }
@@ -45,7 +46,8 @@ public record StatusRows(Map<String, String> rows, long askedMillis, long answer
                         .plusHours(Long.parseLong(up.group(2)))
                         .plusMinutes(Long.parseLong(up.group(3)))
                         .plusSeconds(Long.parseLong(up.group(4)));
-        return number("bootTimestamp").map(start -> start.longValue() + uptime.toMillis());
+        return number(StatusKeys.BOOT_TIMESTAMP)
+                .map(start -> start.longValue() + uptime.toMillis());
     }
 
     /** A warning for a day after that time of the broker, and then a note. */
@@ -56,7 +58,7 @@ public record StatusRows(Map<String, String> rows, long askedMillis, long answer
 
     /** The disk of the log. */
     Optional<Disk> logDisk() {
-        Matcher sizes = CAPACITY.matcher(text("commitLogDirCapacity"));
+        Matcher sizes = CAPACITY.matcher(text(StatusKeys.COMMIT_LOG_DIR_CAPACITY));
         return sizes.find()
                 ? Optional.of(
                         new Disk(

@@ -4,6 +4,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import java.util.List;
 
 /** Brokers that can't use their archive, or whose archive needs a decision of the operator. */
@@ -18,7 +19,7 @@ final class TroubledArchives implements Check {
 
     /** A finding cuts a long text, so each count of lost messages gets its own. */
     private static List<String> problems(StatusRows status) {
-        String all = status.text("apogee.archiveProblem");
+        String all = status.text(StatusKeys.ARCHIVE_PROBLEM);
         return all.isEmpty() ? List.of() : List.of(all.split("; (?=the archive lacks )", -1));
     }
 
@@ -30,8 +31,8 @@ final class TroubledArchives implements Check {
                             .text("problem", problem)
                             .command("brokerStatus", "-b", address));
         }
-        long foreign = status.number("apogee.archiveForeignObjects").orElse(0.0).longValue();
-        if (Boolean.parseBoolean(status.text("apogee.archiveRestored"))) {
+        long foreign = status.number(StatusKeys.ARCHIVE_FOREIGN_OBJECTS).orElse(0.0).longValue();
+        if (Boolean.parseBoolean(status.text(StatusKeys.ARCHIVE_RESTORED))) {
             var restored =
                     Finding.of(Kind.ARCHIVE_FAILS, Severity.WARNING, broker.about())
                             .variant("restored");
@@ -41,7 +42,7 @@ final class TroubledArchives implements Check {
                             ? restored.command("archiveAdopt", "-b", address, "--all")
                             : restored.command("archiveRelease", "-b", address));
         }
-        String expired = status.text("apogee.archiveMostlyExpired");
+        String expired = status.text(StatusKeys.ARCHIVE_MOSTLY_EXPIRED);
         if (!expired.isEmpty()) {
             findings.add(
                     Finding.of(Kind.ARCHIVE_FAILS, Severity.WARNING, broker.about())
@@ -49,14 +50,14 @@ final class TroubledArchives implements Check {
                             .text("topics", expired)
                             .command("archiveStatus", "-b", address));
         }
-        long rescued = status.number("apogee.archiveRescuedMessages").orElse(0.0).longValue();
+        long rescued = status.number(StatusKeys.ARCHIVE_RESCUED_MESSAGES).orElse(0.0).longValue();
         if (rescued > 0) {
             findings.add(
                     Finding.of(Kind.ARCHIVE_FAILS, Severity.WARNING, broker.about())
                             .variant("vanished")
                             .count("messages", rescued));
         }
-        long skipped = status.number("apogee.archiveSkippedMessages").orElse(0.0).longValue();
+        long skipped = status.number(StatusKeys.ARCHIVE_SKIPPED_MESSAGES).orElse(0.0).longValue();
         if (skipped > 0) {
             findings.add(
                     Finding.of(Kind.ARCHIVE_FAILS, Severity.WARNING, broker.about())
@@ -64,7 +65,7 @@ final class TroubledArchives implements Check {
                             .count("messages", skipped));
         }
         if (foreign > 0) {
-            String messages = status.text("apogee.archiveForeignMessages");
+            String messages = status.text(StatusKeys.ARCHIVE_FOREIGN_MESSAGES);
             findings.add(
                     Finding.of(Kind.FOREIGN_OBJECTS, Severity.NOTE, broker.about())
                             .variant(messages.isEmpty() ? "" : "counted")

@@ -4,6 +4,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.time.Duration;
 
@@ -23,8 +24,8 @@ final class TroubledStandbys implements Check {
     }
 
     private static void examineActive(BrokerFacts master, StatusRows rows, Findings findings) {
-        String state = rows.text("apogee.standbyMissing");
-        if (Boolean.parseBoolean(rows.text("apogee.otherSiteActive"))) {
+        String state = rows.text(StatusKeys.STANDBY_MISSING);
+        if (Boolean.parseBoolean(rows.text(StatusKeys.OTHER_SITE_ACTIVE))) {
             findings.add(
                     Finding.of(Kind.STANDBY_MISSING, Severity.CRITICAL, master.about())
                             .variant("active")
@@ -38,25 +39,25 @@ final class TroubledStandbys implements Check {
 
     private static void examine(BrokerFacts standby, StatusRows rows, Findings findings) {
         String address = standby.node().address();
-        long lagMillis = Math.round(1000 * rows.number("apogee.standbyLagSeconds").orElse(0.0));
-        String problems = rows.text("apogee.standbyProblems");
+        long lagMillis = Math.round(1000 * rows.number(StatusKeys.STANDBY_LAG_SECONDS).orElse(0.0));
+        String problems = rows.text(StatusKeys.STANDBY_PROBLEMS);
         String state = standby.replication().answer().map(HaStatus::state).orElse("-");
-        if (Boolean.parseBoolean(rows.text("apogee.standbyReplaced"))) {
+        if (Boolean.parseBoolean(rows.text(StatusKeys.STANDBY_REPLACED))) {
             findings.add(
                     Finding.of(Kind.SITE_REPLACED, Severity.CRITICAL, standby.about())
                             .text("state", state)
                             .command(
                                     "standbyRejoin",
                                     "-n",
-                                    rows.text("apogee.standbyOf"),
+                                    rows.text(StatusKeys.STANDBY_OF),
                                     "-b",
                                     address));
-        } else if (Boolean.parseBoolean(rows.text("apogee.standbyHandedOver"))) {
+        } else if (Boolean.parseBoolean(rows.text(StatusKeys.STANDBY_HANDED_OVER))) {
             findings.add(
                     finding(standby, Severity.CRITICAL)
                             .variant("handed")
                             .command("standbyPromote", "-b", address));
-        } else if (!Boolean.parseBoolean(rows.text("apogee.standbyConnected"))
+        } else if (!Boolean.parseBoolean(rows.text(StatusKeys.STANDBY_CONNECTED))
                 || lagMillis > MAX_LAG.toMillis()) {
             findings.add(
                     finding(standby, Severity.WARNING)

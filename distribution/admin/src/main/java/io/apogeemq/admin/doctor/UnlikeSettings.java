@@ -5,9 +5,15 @@ import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.admin.operation.SettingValue;
+import io.apogeemq.broker.config.ArchiveKeys;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.config.DelayKeys;
+import io.apogeemq.broker.config.IndexKeys;
+import io.apogeemq.broker.config.PopKeys;
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.config.SetKeys;
+import io.apogeemq.broker.config.TransactionKeys;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigType;
 import java.time.Duration;
@@ -22,35 +28,41 @@ final class UnlikeSettings implements Check {
     /** They can't simply be changed on a running broker. */
     private static final List<String> FIXED =
             List.of(
-                    "brokerClusterName",
-                    "enableControllerMode",
-                    "mappedFileSizeCommitLog",
-                    "messageDelayLevel",
-                    "messageIndexEnable");
+                    BrokerConfigKeys.BROKER_CLUSTER_NAME.name(),
+                    ReplicationKeys.ENABLE_CONTROLLER_MODE.name(),
+                    BrokerConfigKeys.MAPPED_FILE_SIZE_COMMIT_LOG.name(),
+                    DelayKeys.MESSAGE_DELAY_LEVEL.name(),
+                    IndexKeys.MESSAGE_INDEX_ENABLE.name());
 
-    private static final List<String> SITE = List.of("siteName", "standbyOf");
+    private static final List<String> SITE =
+            List.of(ReplicationKeys.SITE_NAME.name(), ReplicationKeys.STANDBY_OF.name());
 
     private static final String RETENTION = RetentionKeys.FILE_RESERVED_TIME.name();
-    private static final List<String> LIVE = List.of(RETENTION, "maxMessageSize");
+    private static final List<String> LIVE =
+            List.of(RETENTION, BrokerConfigKeys.MAX_MESSAGE_SIZE.name());
 
     /** These count only on a master, and a fixed slave usually differs in some. */
-    private static final List<String> FIXED_IF_ELECTED = List.of("controllerAddr", "flushDiskType");
+    private static final List<String> FIXED_IF_ELECTED =
+            List.of(
+                    ReplicationKeys.CONTROLLER_ADDR.name(),
+                    BrokerConfigKeys.FLUSH_DISK_TYPE.name());
 
     private static final List<String> LIVE_IF_ELECTED =
             List.of(
-                    "autoCreateSubscriptionGroup",
-                    "autoCreateTopicEnable",
-                    "brokerPermission",
-                    "enableAutoInSyncReplicas",
-                    "inSyncReplicas",
-                    "minInSyncReplicas",
-                    "priorityOrderAsc",
-                    "rejectTransactionMessage",
-                    "timerMaxDelaySec",
-                    "transactionCheckMax");
+                    BrokerConfigKeys.AUTO_CREATE_SUBSCRIPTION_GROUP.name(),
+                    BrokerConfigKeys.AUTO_CREATE_TOPIC_ENABLE.name(),
+                    BrokerConfigKeys.BROKER_PERMISSION.name(),
+                    ReplicationKeys.ENABLE_AUTO_IN_SYNC_REPLICAS.name(),
+                    ReplicationKeys.IN_SYNC_REPLICAS.name(),
+                    ReplicationKeys.MIN_IN_SYNC_REPLICAS.name(),
+                    PopKeys.PRIORITY_ORDER_ASC.name(),
+                    TransactionKeys.REJECT_TRANSACTION_MESSAGE.name(),
+                    DelayKeys.TIMER_MAX_DELAY.name(),
+                    TransactionKeys.TRANSACTION_CHECK_MAX.name());
 
     /** Each member may have its own value, but one without any can't do what the others do. */
-    private static final List<String> NEEDED_BY_ALL = List.of("externalAddress", "archiveLocation");
+    private static final List<String> NEEDED_BY_ALL =
+            List.of(BrokerConfigKeys.EXTERNAL_ADDRESS.name(), ArchiveKeys.LOCATION.name());
 
     /** These describe a process or its machine. Any other setting is compared, so a new one needs no entry. */
     private static final Pattern OWN =

@@ -6,6 +6,7 @@ import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
+import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 
 /** Servers that do not answer at the address that clients and brokers are given. */
@@ -26,7 +27,7 @@ final class UnreachableServers implements Check {
     private static void broker(BrokerFacts broker, Findings findings) {
         Severity severity = broker.node().isMaster() ? Severity.CRITICAL : Severity.WARNING;
         Finding.Builder finding = Finding.of(Kind.BROKER_UNREACHABLE, severity, broker.about());
-        String name = broker.setting("brokerName");
+        String name = broker.setting(BrokerConfigKeys.BROKER_NAME);
         if (broker.settings().isSilent()) {
             findings.add(finding.text("problem", broker.settings().problem()));
         } else if (!name.isEmpty() && !name.equals(broker.node().brokerName())) {

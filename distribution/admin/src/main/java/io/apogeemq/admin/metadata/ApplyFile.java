@@ -9,6 +9,7 @@ import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.client.HostAndPort;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,7 +100,7 @@ public final class ApplyFile {
 
     ApplyPlan plan(AdminClient admin, List<ReplicaSet> sets, String signer) {
         for (ReplicaSet set : sets) {
-            if (admin.cluster().brokerStatus(set.address()).containsKey("apogee.standbyOf")) {
+            if (admin.cluster().brokerStatus(set.address()).containsKey(StatusKeys.STANDBY_OF)) {
                 throw new MqException(
                         ErrorCategory.CALLER,
                         set.name()

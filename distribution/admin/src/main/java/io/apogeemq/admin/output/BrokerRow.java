@@ -1,6 +1,7 @@
 package io.apogeemq.admin.output;
 
 import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import java.util.Map;
 import java.util.OptionalDouble;
 
@@ -24,7 +25,10 @@ public record BrokerRow(BrokerNode broker, Map<String, String> status) {
 
     /** The used share of the log's disk; empty if the broker can't tell. */
     public OptionalDouble diskRatio() {
-        double ratio = text("commitLogDiskRatio").isEmpty() ? -1 : decimal("commitLogDiskRatio");
+        double ratio =
+                text(StatusKeys.COMMIT_LOG_DISK_RATIO).isEmpty()
+                        ? -1
+                        : decimal(StatusKeys.COMMIT_LOG_DISK_RATIO);
         return ratio < 0 ? OptionalDouble.empty() : OptionalDouble.of(ratio);
     }
 
@@ -38,8 +42,8 @@ public record BrokerRow(BrokerNode broker, Map<String, String> status) {
 
     /** Such as "0.7.0" or "RocketMQ 5.4.0"; empty if it did not respond. Up to 0.6.0, ours don't tell theirs. */
     public String release() {
-        if (status.containsKey("apogee.storeState")) {
-            return status.getOrDefault("apogee.release", "<=0.6.0");
+        if (status.containsKey(StatusKeys.STORE_STATE)) {
+            return status.getOrDefault(StatusKeys.RELEASE, "<=0.6.0");
         }
         return text("brokerVersionDesc").replaceFirst("^V", "RocketMQ ").replace('_', '.');
     }

@@ -6,6 +6,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 
 /** Tells active masters that the other site is gone for good. Threads: confined to the main thread. */
 public final class StandbyForget {
@@ -28,7 +29,7 @@ public final class StandbyForget {
                                 call.admin()
                                         .cluster()
                                         .brokerStatus(it)
-                                        .containsKey("apogee.standbyMissing"));
+                                        .containsKey(StatusKeys.STANDBY_MISSING));
         targets.each(
                 address -> {
                     call.admin().sites().forgetStandby(address);

@@ -5,6 +5,7 @@ import io.apogeemq.admin.doctor.Membership;
 import io.apogeemq.admin.output.BrokerRow;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.console.api.Doc;
+import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,7 @@ public record Broker(
             @Doc("0 if the log is empty") long oldestMessageMillis) {
 
         static Load of(BrokerRow row) {
-            boolean isOurs = row.status().containsKey("apogee.storeState");
+            boolean isOurs = row.status().containsKey(StatusKeys.STORE_STATE);
             double disk =
                     row.text("commitLogDiskRatio").isEmpty()
                             ? -1
