@@ -25,11 +25,11 @@
     </tr></thead>
     <tbody>
       @for(Redrive redrive : shown)
-        !{String tone = redrive.skipped() > 0 ? "bad" : switch (redrive.state()) { case RUNNING -> "info"; case COMPLETE -> "ok"; case STOPPED -> "warn"; };}
+        !{String tone = view.hasLeftSome(redrive) ? "bad" : switch (redrive.state()) { case RUNNING -> "info"; case COMPLETE -> "ok"; case STOPPED -> "warn"; };}
         !{long done = redrive.sent() + redrive.skipped();}
         <tr>
           <th scope="row">@template.ui.time(ui = ui, millis = redrive.beganMillis())</th>
-          <td>${redrive.brokerName()}</td>
+          <td>${redrive.status().order().fetches() ? redrive.source() + " → " : ""}${redrive.brokerName()}</td>
           <td class="wrap">${redrive.target().isEmpty() ? ui.t("dlq.toOrigin") : redrive.target().equals(GroupName.retryTopic(group)) ? ui.t("dlq.toGroup") : redrive.target()}</td>
           <td>@template.ui.badge(tone = tone, text = ui.t("pending.state." + redrive.state()))</td>
           <td class="${tone}">
@@ -39,9 +39,9 @@
               <progress value="${done}" max="${done + redrive.remaining()}" aria-label="${ui.t("pending.progress")}"></progress>
             @endif
             @if(redrive.skipped() > 0)
-              <span>· ${ui.t("dlq.skipped", redrive.skipped())}</span>
+              <span>· ${ui.t(tone.equals("bad") ? "dlq.skipped" : "dlq.fetched", redrive.skipped())}</span>
             @endif
-            <div class="muted wrap">${redrive.problem()}</div>
+            <div class="muted wrap">${redrive.skipped() == 0 || tone.equals("bad") ? redrive.problem() : ""}</div>
           </td>
         </tr>
       @endfor

@@ -3,6 +3,7 @@ package io.apogeemq.admin;
 import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.census.GoneSets;
 import io.apogeemq.admin.operation.Change;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
@@ -26,15 +27,6 @@ import java.util.stream.Collectors;
  * <p>Threads: confined to the main thread.
  */
 public final class Targets extends Change {
-    /** What a command does before it fails for a replica set without a master. */
-    public enum IfMissing {
-        /** It waits briefly, and changes nothing. */
-        REFUSE,
-        /** It waits briefly, and works on the other sets. For revocations, and what else must not be held up. */
-        GO_ON,
-        /** It asks the other sets at once. For commands that only read. */
-        SHOW
-    }
 
     /** A new replica set waits longer than this before it copies another, so it gets what a quick command changes. */
     private static final Duration QUICK = Duration.ofSeconds(4);
@@ -43,8 +35,8 @@ public final class Targets extends Change {
         super(kind, addresses);
     }
 
-    private Targets(List<BrokerNode> brokers, Map<String, String> missed) {
-        super(brokers, missed);
+    private Targets(List<BrokerNode> brokers, Map<String, String> missed, IfMissing rule) {
+        super(brokers, missed, rule);
     }
 
     /** The broker of {@code --brokerAddr}, or the masters of {@code --clusterName}. */
@@ -61,7 +53,7 @@ public final class Targets extends Change {
 
     /** These brokers. */
     public static Targets ofBrokers(List<BrokerNode> brokers) {
-        return new Targets(brokers, Map.of());
+        return new Targets(brokers, Map.of(), IfMissing.REFUSE);
     }
 
     /** The brokers at these addresses. */
@@ -105,7 +97,7 @@ public final class Targets extends Change {
         if (rule != IfMissing.SHOW) {
             call.admin().followMasters(census.present());
         }
-        return of(census.masters(), census);
+        return of(census.masters(), census, rule);
     }
 
     /** The broker of {@code --brokerAddr}, or all of {@code --clusterName} with its slaves. */
@@ -124,7 +116,7 @@ public final class Targets extends Change {
                         Optional.of(call.arguments().require("clusterName")),
                         rule,
                         all -> rule == IfMissing.REFUSE ? all : all.withSlavesStandingIn());
-        return of(census.brokers(), census);
+        return of(census.brokers(), census, rule);
     }
 
     /** The masters of a cluster. */
@@ -225,14 +217,14 @@ public final class Targets extends Change {
         return census;
     }
 
-    private static Targets of(List<BrokerNode> brokers, Census census) {
+    private static Targets of(List<BrokerNode> brokers, Census census, IfMissing rule) {
         Map<String, String> missed = new LinkedHashMap<>();
         for (Census.Missing set : census.missing()) {
             if (brokers.stream().noneMatch(it -> it.brokerName().equals(set.name()))) {
                 missed.put(set.name(), new Census(List.of(), List.of(set), Set.of()).problem());
             }
         }
-        return new Targets(brokers, missed);
+        return new Targets(brokers, missed, rule);
     }
 
     /** All NameServers of the command line. */

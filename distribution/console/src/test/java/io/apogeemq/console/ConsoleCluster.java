@@ -1,7 +1,9 @@
 package io.apogeemq.console;
 
 import static io.apogeemq.common.Deadlines.PATIENCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.admin.MqAdmin;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
@@ -163,6 +165,18 @@ public final class ConsoleCluster implements AutoCloseable {
             }
         }
         return user;
+    }
+
+    /** Runs a command of mqadmin, which must succeed. */
+    public void operate(String line) {
+        assertEquals(
+                0,
+                MqAdmin.run(
+                        line.split(" "),
+                        System.out,
+                        System.out,
+                        Map.of("NAMESRV_ADDR", nameServers())),
+                line);
     }
 
     public void stopBroker(String name) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.admin.MqAdmin;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.consumer.ConsumeResult;
@@ -217,6 +218,18 @@ class MessagingOnApacheIT {
                     admin.backlog().ofGroup("billing", "orders").topics().get(0).lag().behind());
         }
         assertEquals(20, http.json(path + "?topic=orders&to=earliest").requireLong("repeated"));
+        long inFirstQueue =
+                rows(http.json(path + "?topic=orders&to=earliest"), "queues")
+                        .get(0)
+                        .requireLong("repeated");
+        var environment = Map.of("NAMESRV_ADDR", admin.connections().nameServers().addresses());
+        String line = "resetOffsetByTime -g billing -t orders -s 0 ";
+        assertTrue(
+                CommandLineRun.in(environment, (line + "--dryRun").split(" "))
+                        .out()
+                        .contains("Repeated: 20"));
+        CommandLineRun.in(environment, (line + "-q 0 -b " + broker).split(" ")).assertSucceeded();
+        assertEquals(inFirstQueue, admin.backlog().ofGroup("billing", "orders").total().behind());
         assertEquals(400, http.post(path, "topic=orders&plan=apache:0:999").statusCode());
         assertEquals(
                 400, http.get("/api/v1/groups/stranger/reset?topic=orders&to=latest").statusCode());

@@ -5,8 +5,8 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.Targets.IfMissing;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.operation.IfMissing;
 
 /** Ends a broker's report of lost messages. Threads: confined to the main thread. */
 public final class AcknowledgeLoss {

@@ -5,7 +5,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.Targets.IfMissing;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.client.admin.Cluster;
 import java.io.PrintStream;
 import java.util.Locale;

@@ -6,7 +6,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.Targets.IfMissing;
+import io.apogeemq.admin.operation.IfMissing;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.apache.commons.cli.OptionGroup;

@@ -10,6 +10,7 @@ import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.broker.config.SetKeys;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
@@ -111,7 +112,7 @@ public final class UpdateBrokerConfig {
     /** Each master, followed by the slaves that are meant. */
     private Targets ofCluster() {
         Optional<String> name = Optional.of(call.arguments().require("clusterName"));
-        Census census = Targets.census(call, name, Targets.IfMissing.REFUSE, all -> all);
+        Census census = Targets.census(call, name, IfMissing.REFUSE, all -> all);
         List<BrokerNode> brokers = new ArrayList<>();
         for (BrokerNode master : census.masters()) {
             brokers.add(master);

@@ -107,7 +107,10 @@ final class GroupSurvey {
                 .filter(it -> exists && it.rules().answer().isPresent())
                 .filter(it -> it.config().isEmpty() && it.connected().isEmpty())
                 .map(BrokerView::node)
-                .filter(it -> !MissingGroup.createsGroups(admin, it.address()).orElse(!hasMembers))
+                .filter(
+                        it ->
+                                MissingGroup.refusedAt(admin, it.address(), any -> hasMembers)
+                                        .test(group))
                 .map(BrokerNode::brokerName)
                 .collect(Collectors.toSet());
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.admin.finding;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
@@ -8,6 +9,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.transport.RemotingException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -36,6 +38,12 @@ public final class Asked<T> {
         } catch (MqException e) {
             return new Asked<>(server, null, e);
         }
+    }
+
+    /** Asks all at once. The answers are in the order of the servers. */
+    public static <S, T> List<Asked<T>> each(
+            Fanout fanout, List<S> servers, Function<S, String> name, Function<S, T> question) {
+        return fanout.each(servers, it -> of(name.apply(it), () -> question.apply(it)));
     }
 
     /** Asks the same server something else, unless it was silent: that costs only one timeout. */
@@ -70,6 +78,10 @@ public final class Asked<T> {
 
     public Optional<T> answer() {
         return Optional.ofNullable(value);
+    }
+
+    public Optional<MqException> failure() {
+        return Optional.ofNullable(failure);
     }
 
     /** The answer that a check needs. Without one, the check is recorded as not made. */

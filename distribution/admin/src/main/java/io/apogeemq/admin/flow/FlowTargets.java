@@ -4,7 +4,7 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.Targets.IfMissing;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.common.error.MqException;
 import java.util.Optional;
 import org.apache.commons.cli.OptionGroup;

@@ -4,7 +4,7 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.Targets.IfMissing;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.client.admin.FlowControl;
 import java.util.ArrayList;
 import java.util.Comparator;

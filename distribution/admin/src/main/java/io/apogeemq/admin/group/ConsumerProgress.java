@@ -102,7 +102,7 @@ public final class ConsumerProgress {
         return !Asked.of(address, () -> GroupEdit.exists(admin, address, group))
                         .answer()
                         .orElse(true)
-                && !MissingGroup.createsGroups(admin, address).orElse(!hasMembers);
+                && MissingGroup.refusedAt(admin, address, any -> hasMembers).test(group);
     }
 
     private static GroupRoutes routes(Invocation call) {

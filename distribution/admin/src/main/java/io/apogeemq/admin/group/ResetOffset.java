@@ -1,14 +1,18 @@
 package io.apogeemq.admin.group;
 
+import static io.apogeemq.admin.operation.GroupReset.ALL_QUEUES;
+import static io.apogeemq.admin.operation.GroupReset.NO_OFFSET;
+import static io.apogeemq.admin.operation.GroupReset.TO_THE_END;
+
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.Targets.IfMissing;
 import io.apogeemq.admin.UsageProblem;
-import io.apogeemq.client.admin.Backlog;
+import io.apogeemq.admin.operation.GroupReset;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 
 /**
@@ -18,9 +22,6 @@ import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
  * <p>Threads: confined to the main thread.
  */
 public final class ResetOffset {
-    static final int ALL_QUEUES = -1;
-    static final int NO_OFFSET = -1;
-    static final int TO_THE_END = -1; // exact, unlike a time when clocks differ
 
     private ResetOffset() {}
 
@@ -83,13 +84,13 @@ public final class ResetOffset {
 
     /** Resets the group on each broker, unless this is a dry run. */
     static MoveReport reset(Invocation call, Targets brokers, ResetOffsetRequestHeader header) {
-        Backlog backlog = call.admin().backlog();
+        var reset = new GroupReset(call.admin());
         return MoveReport.collect(
                 call,
                 header.topic(),
                 brokers,
-                address -> backlog.reset(address, header),
-                address -> backlog.previewReset(address, header));
+                address -> reset.apply(address, header),
+                address -> reset.preview(address, header));
     }
 
     private static void requireTogether(Arguments arguments, String option, String other) {

@@ -5,7 +5,8 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.Targets.IfMissing;
+import io.apogeemq.admin.operation.GroupReset;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 
 /** Moves a group to the end of all queues of a topic. Threads: confined to the main thread. */
@@ -33,9 +34,9 @@ public final class SkipAccumulated {
                 new ResetOffsetRequestHeader(
                         arguments.require("topic"),
                         arguments.require("group"),
-                        ResetOffset.ALL_QUEUES,
-                        ResetOffset.NO_OFFSET,
-                        ResetOffset.TO_THE_END,
+                        GroupReset.ALL_QUEUES,
+                        GroupReset.NO_OFFSET,
+                        GroupReset.TO_THE_END,
                         arguments.booleanOr("force", true));
         Targets brokers =
                 Targets.ofTopic(call, header.topic(), arguments.text("cluster"), IfMissing.REFUSE);

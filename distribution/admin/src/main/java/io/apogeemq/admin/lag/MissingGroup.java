@@ -9,16 +9,21 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.ShellQuoting;
 import java.util.Collection;
-import java.util.Optional;
+import java.util.function.Predicate;
 
 /** A broker that has a topic of a group, and refuses its members because it lacks the group. Immutable. */
 public record MissingGroup(BrokerNode broker, String group) {
-    /** Whether a broker creates groups on their first use; empty if it does not tell this user. */
-    public static Optional<Boolean> createsGroups(AdminClient admin, String address) {
+    /**
+     * Which of the groups that a broker lacks it refuses. If it does not tell this user whether it
+     * creates them, those with members: they would have been created by now.
+     */
+    public static Predicate<String> refusedAt(
+            AdminClient admin, String address, Predicate<String> hasMembers) {
         return Asked.of(address, () -> admin.cluster().brokerConfig(address))
                 .answer()
                 .map(it -> it.get("autoCreateSubscriptionGroup"))
-                .map(Boolean::valueOf);
+                .<Predicate<String>>map(creates -> group -> !Boolean.parseBoolean(creates))
+                .orElse(hasMembers);
     }
 
     /** With -c, the remedy copies the settings that the group has elsewhere. */

@@ -149,15 +149,14 @@ public final class RouteGaps {
     }
 
     private List<RouteGap> gaps(BrokerNode broker, List<TopicLag> lags, Set<String> groups) {
-        Optional<Boolean> creates =
+        Predicate<String> refuses =
                 lags.stream().allMatch(it -> groups.contains(it.group()))
-                        ? Optional.empty()
-                        : MissingGroup.createsGroups(admin, broker.address());
+                        ? any -> false
+                        : MissingGroup.refusedAt(admin, broker.address(), connected::contains);
         List<RouteGap> gaps = new ArrayList<>();
         for (TopicLag lag : lags) {
             String group = lag.group();
-            boolean isRefused =
-                    !groups.contains(group) && !creates.orElse(!connected.contains(group));
+            boolean isRefused = !groups.contains(group) && refuses.test(group);
             if (!broadcasting.contains(group)) {
                 gaps.add(new RouteGap(broker, lag, isRefused));
             } else if (isRefused) {

@@ -5,7 +5,7 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.Targets.IfMissing;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.client.admin.DeadLetters;
 import io.apogeemq.common.error.ShellQuoting;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;

@@ -7,26 +7,18 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.Targets.IfMissing;
+import io.apogeemq.admin.operation.DeadLetterRedrive;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.admin.output.TimeText;
-import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.DeadLetters;
-import io.apogeemq.client.admin.ServerUnreachableException;
 import io.apogeemq.common.error.ShellQuoting;
 import io.apogeemq.common.group.GroupName;
-import io.apogeemq.common.topic.MessageQueue;
-import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.RedriveList;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
-import io.apogeemq.remoting.protocol.route.QueueData;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Makes the brokers send dead letters of a group again, waits, and prints the result. Without a
@@ -88,7 +80,11 @@ public final class RedriveDeadLetters {
                         arguments.has("status") ? IfMissing.SHOW : IfMissing.GO_ON);
         TreeMap<String, RedriveList> results = new TreeMap<>();
         if (order.isPresent()) {
-            redrive(call, brokers, order.get(), results);
+            var redrive =
+                    new DeadLetterRedrive(
+                            call.admin(), brokers, (address, it) -> call.warn(words(address, it)));
+            redrive.finish(redrive.start(address -> order.get()))
+                    .forEach((address, all) -> results.put(address, new RedriveList(all)));
         } else {
             brokers.each(
                     address ->
@@ -127,137 +123,6 @@ public final class RedriveDeadLetters {
                         arguments.intOr("rate", DEFAULT_RATE, 1, MAX_RATE),
                         arguments.has("dryRun"));
         return arguments.has("open") ? order.ofOpenLetters() : order;
-    }
-
-    /** Starts on all brokers before it waits for the first one. */
-    private static void redrive(
-            Invocation call,
-            Targets brokers,
-            RedriveOrder order,
-            TreeMap<String, RedriveList> results) {
-        DeadLetters deadLetters = call.admin().deadLetters();
-        TreeMap<String, RedriveStatus> started = new TreeMap<>();
-        brokers.each(address -> started.put(address, deadLetters.redrive(address, order)));
-        brokers.each(
-                address -> {
-                    if (started.containsKey(address)) {
-                        awaitEnd(call, address, started.get(address), results);
-                    }
-                });
-        brokers.each(
-                address -> {
-                    RedriveStatus own =
-                            started.containsKey(address) && results.containsKey(address)
-                                    ? results.get(address).redrives().get(0)
-                                    : null;
-                    if (own != null
-                            && own.complete()
-                            && own.skipped() > 0
-                            && List.of("", GroupName.retryTopic(order.group()))
-                                    .contains(order.target())) {
-                        fetchSkipped(call, address, own, results);
-                    }
-                });
-    }
-
-    /** A broker skips the dead letters that need a topic which has moved away. A broker with that topic fetches them. */
-    private static void fetchSkipped(
-            Invocation call,
-            String address,
-            RedriveStatus ended,
-            TreeMap<String, RedriveList> results) {
-        AdminClient admin = call.admin();
-        RedriveOrder order = ended.order();
-        BrokerNode source =
-                admin.cluster()
-                        .brokerAt(address)
-                        .orElseThrow(
-                                () ->
-                                        new CommandFailed(
-                                                "broker '" + address + "' has left the routes"));
-        List<String> topics =
-                admin
-                        .groups()
-                        .progressInCluster(order.group(), source.cluster())
-                        .offsetTable()
-                        .keySet()
-                        .stream()
-                        .map(MessageQueue::topic)
-                        .distinct()
-                        .filter(
-                                it ->
-                                        !TopicName.isRetry(it)
-                                                && List.of("", it)
-                                                        .contains(order.filter().originTopic()))
-                        .toList();
-        for (String topic : topics) {
-            List<QueueData> open =
-                    admin.topics().route(topic).queueDatas().stream()
-                            .filter(it -> it.perm() != 0)
-                            .toList();
-            if (open.stream().noneMatch(it -> it.brokerName().equals(source.brokerName()))) {
-                open.stream()
-                        .max(Comparator.comparingInt(QueueData::perm))
-                        .ifPresent(
-                                best -> {
-                                    String other =
-                                            admin.cluster().master(best.brokerName()).address();
-                                    RedriveOrder part =
-                                            order.fetching(
-                                                    topic, source.brokerName(), ended.endOffset());
-                                    awaitEnd(
-                                            call,
-                                            other,
-                                            admin.deadLetters().redrive(other, part),
-                                            results);
-                                });
-            }
-        }
-    }
-
-    private static void awaitEnd(
-            Invocation call,
-            String address,
-            RedriveStatus started,
-            TreeMap<String, RedriveList> results) {
-        RedriveStatus ended =
-                call.await(
-                        () -> status(call, address, started.order(), started.id()),
-                        status -> !status.isRunning(),
-                        status -> words(address, status));
-        results.merge(
-                address,
-                new RedriveList(List.of(ended)),
-                (earlier, later) ->
-                        new RedriveList(
-                                Stream.concat(earlier.redrives().stream(), Stream.of(ended))
-                                        .toList()));
-    }
-
-    private static RedriveStatus status(
-            Invocation call, String address, RedriveOrder order, long id) {
-        RedriveList latest;
-        try {
-            latest = call.admin().deadLetters().redrives(address, order.group());
-        } catch (ServerUnreachableException e) {
-            throw new CommandFailed(
-                    e.getMessage()
-                            + "; don't start the redrive again, it goes on when the broker is back:"
-                            + " see 'mqadmin dlqRedrive -g "
-                            + ShellQuoting.nested(order.group())
-                            + " --status'");
-        }
-        return latest.redrives().stream()
-                .filter(status -> status.id() == id)
-                .findFirst()
-                .orElseThrow(
-                        () ->
-                                new CommandFailed(
-                                        "broker '"
-                                                + address
-                                                + "' was restarted: see 'mqadmin dlqRedrive -g "
-                                                + ShellQuoting.nested(order.group())
-                                                + " --status'"));
     }
 
     private static String words(String address, RedriveStatus status) {

@@ -5,7 +5,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.Targets.IfMissing;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.remoting.protocol.transaction.OpenTransaction;
 import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;

@@ -1,17 +1,18 @@
 package io.apogeemq.admin.operation;
 
 import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.json.JsonOut;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -28,6 +29,7 @@ public class Change {
     private final String kind; // plural, as a member of JSON
     private List<String> addresses;
     private final Map<String, MqException> failures = new LinkedHashMap<>(); // by address
+    private final List<String> missed = new ArrayList<>();
     private final Map<String, String> setNames = new HashMap<>(); // by address
 
     protected Change(String kind, List<String> addresses) {
@@ -35,15 +37,25 @@ public class Change {
         this.addresses = addresses;
     }
 
-    /** @param missed why replica sets can't be asked, by name; they count as failures */
-    protected Change(List<BrokerNode> brokers, Map<String, String> missed) {
+    /** @param missed why replica sets can't be asked, by name */
+    public Change(List<BrokerNode> brokers, Map<String, String> missed, IfMissing rule) {
         this("brokers", brokers.stream().map(BrokerNode::address).toList());
         brokers.forEach(it -> setNames.put(it.address(), it.brokerName()));
-        missed.forEach((name, why) -> failures.put(name, new MqException(ErrorCategory.BUSY, why)));
+        this.missed.addAll(missed.values());
+        if (rule != IfMissing.LEAVE_OUT) {
+            missed.forEach(
+                    (name, why) -> failures.put(name, new MqException(ErrorCategory.BUSY, why)));
+        }
     }
 
-    public Change(List<BrokerNode> brokers) {
-        this(brokers, Map.of());
+    /** Why replica sets are not asked. */
+    public List<String> missed() {
+        return missed;
+    }
+
+    /** The name of the replica set at an address. */
+    public String nameOf(String address) {
+        return setNames.get(address);
     }
 
     /** Counts a replica set as a failure that began while the change was made. */
@@ -71,28 +83,21 @@ public class Change {
 
     /** Applies the change to each broker. */
     public void each(Consumer<String> change) {
-        for (String address : addresses) {
-            failureOf(change, address).ifPresent(it -> failures.put(address, it));
-        }
+        addresses.forEach(address -> note(Asked.of(address, () -> made(change, address))));
     }
 
     /** Like {@link #each}, but at once, and only where nothing has failed yet. */
     public void together(Fanout fanout, Consumer<String> change) {
-        List<String> open = done();
-        List<Optional<MqException>> outcomes = fanout.each(open, it -> failureOf(change, it));
-        for (int i = 0; i < open.size(); i++) {
-            String address = open.get(i);
-            outcomes.get(i).ifPresent(it -> failures.put(address, it));
-        }
+        Asked.each(fanout, done(), it -> it, it -> made(change, it)).forEach(this::note);
     }
 
-    private static Optional<MqException> failureOf(Consumer<String> change, String address) {
-        try {
-            change.accept(address);
-            return Optional.empty();
-        } catch (MqException e) {
-            return Optional.of(e);
-        }
+    private static String made(Consumer<String> change, String address) {
+        change.accept(address);
+        return address;
+    }
+
+    private void note(Asked<?> asked) {
+        asked.failure().ifPresent(it -> failures.put(asked.server(), it));
     }
 
     /** Like {@link #each}, for a question. Returns the answers by address. */

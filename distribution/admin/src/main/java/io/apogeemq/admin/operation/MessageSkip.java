@@ -24,14 +24,6 @@ import java.util.OptionalLong;
  * @param address of the queue's master
  */
 public record MessageSkip(AdminClient admin, String address, String group, MessageQueue queue) {
-    /** The group does not stand at that message, so nothing was changed. */
-    public static final class NotBlocking extends MqException {
-        private static final long serialVersionUID = 1L;
-
-        private NotBlocking(String message) {
-            super(ErrorCategory.CALLER, message);
-        }
-    }
 
     /** @param next the first offset that the group has not committed */
     private record Standing(long next, long end) {}
@@ -41,12 +33,12 @@ public record MessageSkip(AdminClient admin, String address, String group, Messa
         return blocker(standing());
     }
 
-    /** @throws NotBlocking unless this is the {@link #blocker} */
+    /** @throws GroupConflict unless this is the {@link #blocker} */
     public void skip(long queueOffset) {
         Standing standing = standing();
         OptionalLong blocker = blocker(standing);
         if (blocker.isEmpty() || blocker.getAsLong() != queueOffset) {
-            throw new NotBlocking(
+            throw new GroupConflict(
                     "nothing was skipped: group '"
                             + group
                             + "' "
@@ -69,7 +61,7 @@ public record MessageSkip(AdminClient admin, String address, String group, Messa
                                     standing.next()));
         } catch (BrokerRefusedException e) {
             throw e.code() == ResponseCode.ILLEGAL_OPERATION
-                    ? new NotBlocking(e.remark())
+                    ? new GroupConflict(e.remark())
                     : explained(e);
         }
     }

@@ -2,8 +2,8 @@ package io.apogeemq.admin.user;
 
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Targets;
-import io.apogeemq.admin.Targets.IfMissing;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.admin.operation.UserEdit;
 import io.apogeemq.common.error.MqException;
 import java.util.ArrayList;

@@ -12,12 +12,10 @@ import io.apogeemq.console.roster.Lineup;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.code.Remarks;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Makes a change on several masters, and says exactly where it was made. */
@@ -27,59 +25,37 @@ public final class Changes {
     /**
      * Goes on after a broker has failed.
      *
-     * @param isPartAccepted whether to begin although brokers are missing
      * @param step takes an address, and returns a warning, usually empty
      * @throws HttpError unless all that were asked have made the change
      */
-    public static Outcome make(
-            Call call, Lineup brokers, boolean isPartAccepted, UnaryOperator<String> step) {
-        Lineup masters = brokers.masters().wholeUnless(isPartAccepted);
-        if (masters.brokers().isEmpty()) {
-            throw new HttpError(503, call.ui().t("topic.noMaster"));
-        }
-        Map<String, String> names = new HashMap<>();
-        masters.brokers().forEach(it -> names.put(it.address(), it.brokerName()));
-        var change = new Change(masters.brokers());
+    public static Outcome make(Call call, Change change, UnaryOperator<String> step) {
         List<String> warnings = new ArrayList<>();
-        change.ask(step)
-                .forEach(
-                        (address, remark) -> {
-                            if (!remark.isEmpty() && !remark.equals(UserEdit.NO_WARNING)) {
-                                warnings.add(names.get(address) + ": " + remark);
-                            }
-                        });
-        requireAll(call, change, masters.brokers());
-        return new Outcome(
-                change.done().stream().map(names::get).toList(), masters.missing(), warnings);
-    }
-
-    /** The same for a step without warnings. */
-    public static Outcome run(
-            Call call, Lineup brokers, boolean isPartAccepted, Consumer<String> step) {
-        return make(
-                call,
-                brokers,
-                isPartAccepted,
-                address -> {
-                    step.accept(address);
-                    return "";
-                });
+        for (var remark : change.ask(step).entrySet()) {
+            if (!List.of("", UserEdit.NO_WARNING).contains(remark.getValue())) {
+                warnings.add(change.nameOf(remark.getKey()) + ": " + remark.getValue());
+            }
+        }
+        return new Outcome(requireAll(call, change).brokers(), change.missed(), warnings);
     }
 
     /** Fails with the names of the brokers that have made the change, and the reasons of the others. */
-    public static void requireAll(Call call, Change change, List<BrokerNode> brokers) {
-        if (change.failures().isEmpty()) {
-            return;
+    public static Outcome requireAll(Call call, Change change) {
+        if (change.addresses().isEmpty()) {
+            String why = String.join("; ", change.missed());
+            throw new HttpError(503, why.isEmpty() ? call.ui().t("topic.noMaster") : why);
         }
-        List<String> done = new ArrayList<>();
+        List<String> done = change.done().stream().map(change::nameOf).toList();
+        if (change.failures().isEmpty()) {
+            return new Outcome(done, change.missed(), List.of());
+        }
+        int status = 502;
         Map<String, List<String>> failed = new LinkedHashMap<>(); // by sentence, without the names
-        for (BrokerNode broker : brokers) {
-            MqException failure = change.failures().get(broker.address());
-            if (failure == null) {
-                done.add(broker.brokerName());
-            } else {
+        for (String address : change.addresses()) {
+            MqException failure = change.failures().get(address);
+            if (failure != null) {
+                status = done.isEmpty() && failed.isEmpty() ? status(failure) : status;
                 failed.computeIfAbsent(reason(call, failure), it -> new ArrayList<>())
-                        .add(broker.brokerName());
+                        .add(change.nameOf(address));
             }
         }
         StringJoiner text = new StringJoiner(" ");
@@ -89,9 +65,10 @@ public final class Changes {
         failed.forEach(
                 (reason, names) ->
                         text.add(call.ui().t("change.failedOn", String.join(", ", names), reason)));
-        throw new HttpError(
-                done.isEmpty() ? status(change.failures().values().iterator().next()) : 502,
-                text.toString());
+        if (!change.missed().isEmpty()) {
+            text.add(call.ui().t("change.missed", String.join("; ", change.missed())));
+        }
+        throw new HttpError(status, text.toString());
     }
 
     /** The brokers of the named cluster, or of the only one. */

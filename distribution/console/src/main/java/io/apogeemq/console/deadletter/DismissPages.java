@@ -1,13 +1,13 @@
 package io.apogeemq.console.deadletter;
 
+import io.apogeemq.admin.operation.Change;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.console.api.Doc;
+import io.apogeemq.console.change.Changes;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Site;
-import io.apogeemq.console.roster.Answers;
-import io.apogeemq.console.roster.Lineup;
-import io.apogeemq.http.HttpError;
 import java.util.List;
 
 /** Closes open dead letters of a group without sending them. */
@@ -45,22 +45,12 @@ public final class DismissPages {
 
     private Dismissed dismiss(Call call, Order order) {
         String group = order.selection().group();
-        letters.recount(order.partial());
-        Letters.Chosen chosen = letters.choose(call, order.selection(), order.id(), order.all());
-        Lineup brokers = chosen.brokers().wholeUnless(order.partial());
-        if (!chosen.named().isEmpty()) {
-            Letters.requireOpen(call, chosen, States.read(admin, brokers, group));
-        }
-        Answers<Long> answers =
-                brokers.ask(it -> admin.deadLetters().dismiss(it.address(), group, chosen.filter()))
-                        .requireAny();
-        long dismissed = answers.values().stream().mapToLong(Long::longValue).sum();
-        if (!answers.failures().isEmpty()) {
-            throw new HttpError(
-                    502,
-                    "%d dead letters were dismissed on the other brokers; %s"
-                            .formatted(dismissed, String.join("; ", answers.problems())));
-        }
-        return new Dismissed(dismissed, answers.problems());
+        var chosen =
+                letters.choose(call, order.selection(), order.id(), order.all(), order.partial());
+        Change brokers = chosen.brokers().change(IfMissing.REFUSE.unless(order.partial()));
+        letters.requireOpen(call, chosen, group);
+        var counts = brokers.ask(it -> admin.deadLetters().dismiss(it, group, chosen.filter()));
+        long dismissed = counts.values().stream().mapToLong(Long::longValue).sum();
+        return new Dismissed(dismissed, Changes.requireAll(call, brokers).problems());
     }
 }

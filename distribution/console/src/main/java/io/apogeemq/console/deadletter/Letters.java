@@ -39,9 +39,10 @@ final class Letters {
         this.finder = finder;
     }
 
-    /** Call before a change. */
-    void recount(boolean isPartAccepted) {
+    /** The masters of a group's dead letters, counted anew for a change. */
+    Lineup masters(String group, boolean isPartAccepted) {
         roster.recount(isPartAccepted);
+        return brokers(group).masters();
     }
 
     Lineup brokers(String group) {
@@ -49,7 +50,8 @@ final class Letters {
     }
 
     /** @throws HttpError if the request selects nothing, too much, or a letter that does not exist */
-    Chosen choose(Call call, Selection selection, List<String> ids, boolean isOfAll) {
+    Chosen choose(
+            Call call, Selection selection, List<String> ids, boolean isOfAll, boolean isPartial) {
         // A search for a blank id would find the newest dead letter.
         if (ids.stream().anyMatch(String::isBlank)
                 || (ids.isEmpty() && selection.isAll() && !isOfAll)) {
@@ -59,7 +61,7 @@ final class Letters {
             throw new HttpError(400, call.ui().t("dlq.tooManyIds", MAX_IDS));
         }
         selection.filter(call, Set.of()); // its mistakes come before those of the cluster
-        Lineup brokers = brokers(selection.group()).masters();
+        Lineup brokers = masters(selection.group(), isPartial);
         List<MessageRow> named =
                 ids.stream().map(id -> latest(call, selection, id.strip())).toList();
         return new Chosen(
@@ -75,8 +77,9 @@ final class Letters {
                 named);
     }
 
-    /** @throws HttpError if a letter that was selected by id is no longer open */
-    static void requireOpen(Call call, Chosen chosen, States states) {
+    /** Reads the states, and fails if a letter that was selected by id is no longer open. */
+    States requireOpen(Call call, Chosen chosen, String group) {
+        States states = States.read(admin, chosen.brokers(), group);
         for (MessageRow letter : chosen.named()) {
             LetterState state = states.of(letter).orElse(LetterState.OPEN);
             if (state != LetterState.OPEN) {
@@ -89,6 +92,7 @@ final class Letters {
                                         call.ui().t("dlq.state." + state)));
             }
         }
+        return states;
     }
 
     /** @param id empty: any */

@@ -27,7 +27,7 @@ public record Redrive(
         STOPPED
     }
 
-    static Redrive of(String brokerName, RedriveStatus status) {
+    static Redrive of(String brokerName, RedriveStatus status, String noteIfSkipped) {
         State ended = status.complete() ? State.COMPLETE : State.STOPPED;
         return new Redrive(
                 brokerName,
@@ -40,8 +40,19 @@ public record Redrive(
                 status.sent(),
                 status.skipped(),
                 status.complete() ? 0 : Math.max(0, status.endOffset() - status.nextOffset()),
-                status.problem(),
+                status.problem() + (status.skipped() > 0 ? noteIfSkipped : ""),
                 status);
+    }
+
+    /** The broker whose dead letters it sends. */
+    public String source() {
+        return status.order().fetches() ? status.order().sourceBroker() : brokerName;
+    }
+
+    boolean fetchesFor(Redrive own) {
+        String topic = status.order().filter().originTopic();
+        var part = own.status.order().fetching(topic, own.brokerName, own.status.endOffset());
+        return part.equals(status.order()) && beganMillis >= own.beganMillis;
     }
 
     /** Whether it has certainly sent this dead letter. It does not record which ones it skipped. */
@@ -49,7 +60,7 @@ public record Redrive(
         return !dryRun
                 && sent > 0
                 && skipped == 0
-                && brokerName.equals(letter.brokerName())
+                && source().equals(letter.brokerName())
                 && letter.storeTimestamp() <= beganMillis
                 && letter.queueOffset() < status.nextOffset()
                 && status.order()

@@ -1,24 +1,27 @@
 package io.apogeemq.console.deadletter;
 
+import io.apogeemq.admin.operation.Change;
+import io.apogeemq.admin.operation.DeadLetterRedrive;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.concurrent.BoundedExecutor;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.console.api.Default;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.Range;
+import io.apogeemq.console.change.Changes;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Site;
-import io.apogeemq.console.roster.Answers;
-import io.apogeemq.console.roster.Lineup;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
-import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Function;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Starts, lists and stops the redrives of a group. */
 public final class RedrivePages {
@@ -57,13 +60,15 @@ public final class RedrivePages {
     public record Redrives(
             List<Redrive> redrives, @Doc("Why brokers are missing") List<String> problems) {
 
-        private static Redrives of(Answers<List<Redrive>> answers) {
-            return new Redrives(
-                    answers.values().stream()
-                            .flatMap(List::stream)
-                            .sorted(Comparator.comparingLong(Redrive::beganMillis).reversed())
-                            .toList(),
-                    answers.problems());
+        public Redrives {
+            var oldestFirst = Comparator.comparingLong(Redrive::beganMillis);
+            redrives = redrives.stream().sorted(oldestFirst.reversed()).toList();
+        }
+
+        /** Whether a redrive has skipped letters that no other broker has fetched since. */
+        public boolean hasLeftSome(Redrive own) {
+            var fetches = redrives.stream().filter(it -> it.fetchesFor(own));
+            return own.skipped() > fetches.mapToLong(Redrive::sent).sum();
         }
 
         /** Those that run, and the latest few. */
@@ -82,10 +87,15 @@ public final class RedrivePages {
     private final AdminClient admin;
 
     private final Letters letters;
+    private final BoundedExecutor followers = new BoundedExecutor("console-redrive", 16, 256);
+
+    /** Why the latest redrive of a group could not be finished, by group and address. */
+    private final Map<String, Map<String, MqException>> unfinished = new ConcurrentHashMap<>();
 
     RedrivePages(Site site, AdminClient admin, Letters letters) {
         this.admin = admin;
         this.letters = letters;
+        site.onClose(followers::close);
         site.view("/dlq/{group}/redrives", Name.class, Redrives.class, (call, in) -> of(in.group()))
                 .api("Show the progress of the latest redrives of a group");
         site.action("/dlq/{group}/redrives", Order.class, Redrives.class, this::start)
@@ -103,73 +113,55 @@ public final class RedrivePages {
 
     /** The latest redrives of a group. */
     Redrives of(String group) {
-        return Redrives.of(
-                ask(
-                        letters.brokers(group),
-                        broker ->
-                                admin.deadLetters().redrives(broker.address(), group).redrives()));
+        var answers = letters.brokers(group).ask(broker -> on(broker, group)).requireAny();
+        return new Redrives(
+                answers.values().stream().flatMap(List::stream).toList(), answers.problems());
+    }
+
+    private List<Redrive> on(BrokerNode broker, String group) {
+        MqException failure = unfinished.getOrDefault(group, Map.of()).get(broker.address());
+        String note = failure == null ? "" : "; not fetched: " + failure.getMessage();
+        return admin.deadLetters().redrives(broker.address(), group).redrives().stream()
+                .map(it -> Redrive.of(broker.brokerName(), it, note))
+                .toList();
     }
 
     private Redrives stop(Call call, Name name) {
-        String group = name.group();
-        letters.recount(false);
-        return everywhere(
-                "stopped",
-                false,
-                ask(
-                        letters.brokers(group).masters(),
-                        broker ->
-                                admin.deadLetters()
-                                        .stopRedrive(broker.address(), group)
-                                        .redrives()));
+        Change brokers = letters.masters(name.group(), false).change(IfMissing.GO_ON);
+        List<Redrive> rows = new ArrayList<>();
+        for (var told :
+                brokers.ask(it -> admin.deadLetters().stopRedrive(it, name.group())).entrySet()) {
+            String broker = brokers.nameOf(told.getKey());
+            told.getValue().redrives().forEach(it -> rows.add(Redrive.of(broker, it, "")));
+        }
+        return new Redrives(rows, Changes.requireAll(call, brokers).problems());
     }
 
     private Redrives start(Call call, Order order) {
         String group = order.selection().group();
         String target = target(call, order);
-        letters.recount(order.partial());
-        Letters.Chosen chosen = letters.choose(call, order.selection(), order.id(), order.all());
-        Lineup brokers = chosen.brokers().wholeUnless(order.partial());
-        var redrive =
-                new RedriveOrder(group, chosen.filter(), target, order.rate(), order.dryRun());
-        Set<String> withoutStates = new HashSet<>();
-        if (order.open()) {
-            States states = States.read(admin, brokers, group);
-            Letters.requireOpen(call, chosen, states);
-            withoutStates.addAll(states.brokersWithout());
+        var chosen =
+                letters.choose(call, order.selection(), order.id(), order.all(), order.partial());
+        Change brokers = chosen.brokers().change(IfMissing.REFUSE.unless(order.partial()));
+        var all = new RedriveOrder(group, chosen.filter(), target, order.rate(), order.dryRun());
+        RedriveOrder wanted = order.open() ? all.ofOpenLetters() : all;
+        List<String> stateless =
+                order.open()
+                        ? letters.requireOpen(call, chosen, group).brokersWithout()
+                        : List.of();
+        var redrive = new DeadLetterRedrive(admin, brokers, (address, status) -> {});
+        var started = redrive.start(it -> stateless.contains(brokers.nameOf(it)) ? all : wanted);
+        List<Redrive> rows = new ArrayList<>();
+        started.forEach((address, it) -> rows.add(Redrive.of(brokers.nameOf(address), it, "")));
+        try {
+            return new Redrives(rows, Changes.requireAll(call, brokers).problems());
+        } finally { // those that have started go on
+            followers.execute(
+                    () -> {
+                        redrive.finish(started);
+                        unfinished.put(group, brokers.failures());
+                    });
         }
-        Function<BrokerNode, RedriveOrder> orderFor =
-                broker ->
-                        order.open() && !withoutStates.contains(broker.brokerName())
-                                ? redrive.ofOpenLetters()
-                                : redrive;
-        return everywhere(
-                "started",
-                order.partial(),
-                ask(
-                        brokers,
-                        broker ->
-                                List.of(
-                                        admin.deadLetters()
-                                                .redrive(
-                                                        broker.address(),
-                                                        orderFor.apply(broker)))));
-    }
-
-    /** A change that a broker has failed to make is an error, which says what the others did. */
-    private static Redrives everywhere(
-            String done, boolean isPartAccepted, Answers<List<Redrive>> answers) {
-        if (!answers.failures().isEmpty() || (!isPartAccepted && !answers.missing().isEmpty())) {
-            throw new HttpError(
-                    502,
-                    "the redrive has %s on %d of %d brokers; %s"
-                            .formatted(
-                                    done,
-                                    answers.values().size(),
-                                    answers.values().size() + answers.problems().size(),
-                                    String.join("; ", answers.problems())));
-        }
-        return Redrives.of(answers);
     }
 
     private static String target(Call call, Order order) {
@@ -181,15 +173,5 @@ public final class RedrivePages {
             case ORIGIN -> "";
             case TOPIC -> order.topic().strip();
         };
-    }
-
-    private static Answers<List<Redrive>> ask(
-            Lineup brokers, Function<BrokerNode, List<RedriveStatus>> request) {
-        return brokers.ask(
-                        broker ->
-                                request.apply(broker).stream()
-                                        .map(status -> Redrive.of(broker.brokerName(), status))
-                                        .toList())
-                .requireAny();
     }
 }

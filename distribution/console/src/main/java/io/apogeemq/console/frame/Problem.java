@@ -1,6 +1,7 @@
 package io.apogeemq.console.frame;
 
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.operation.GroupConflict;
 import io.apogeemq.client.admin.NotFoundException;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
@@ -56,7 +57,7 @@ public record Problem(int status, String detail) {
 
         if (failure instanceof MqException known) {
             return switch (known.category()) {
-                case CALLER -> 400;
+                case CALLER -> known instanceof GroupConflict ? 409 : 400;
                 case BUSY -> 503;
                 case FAULT -> 502;
             };

@@ -2,6 +2,7 @@ package io.apogeemq.console.group;
 
 import io.apogeemq.admin.operation.GroupDeletion;
 import io.apogeemq.admin.operation.GroupEdit;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;
@@ -164,8 +165,7 @@ public final class GroupChanges {
                 .forEach(present::putAll);
         return Changes.make(
                 call,
-                masters,
-                edit.partial(),
+                masters.change(IfMissing.REFUSE.unless(edit.partial())),
                 address -> {
                     // Its answer above may be missing.
                     present.putAll(GroupEdit.present(admin, List.of(address), edit.group()));
@@ -195,7 +195,11 @@ public final class GroupChanges {
         var deletion = new GroupDeletion(admin, group, !wanted.keepOffsets());
         roster.recount(wanted.partial());
         Lineup masters = roster.all();
-        Outcome done = Changes.make(call, masters, wanted.partial(), deletion::onBroker);
+        Outcome done =
+                Changes.make(
+                        call,
+                        masters.change(IfMissing.REFUSE.unless(wanted.partial())),
+                        deletion::onBroker);
         directory.forget();
         List<String> warnings = new ArrayList<>(done.warnings());
         try {

@@ -1,6 +1,8 @@
 package io.apogeemq.console.group;
 
+import io.apogeemq.admin.operation.Change;
 import io.apogeemq.admin.operation.GroupPause;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.change.Changes;
@@ -9,6 +11,7 @@ import io.apogeemq.console.frame.Cached;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.roster.Lineup;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
@@ -71,11 +74,10 @@ public final class GroupPauses {
             throw new HttpError(400, call.ui().t("group.pause.noTopic"));
         }
         var pause = new GroupPause(admin, wanted.group());
-        return Changes.run(
-                call,
-                roster.all().where(it -> byAddress.containsKey(it.address())),
-                wanted.partial(),
-                address -> pause.pause(address, byAddress.get(address), wanted.keepRetries()));
+        Lineup brokers = roster.all().where(it -> byAddress.containsKey(it.address()));
+        Change change = brokers.change(IfMissing.REFUSE.unless(wanted.partial()));
+        change.each(address -> pause.pause(address, byAddress.get(address), wanted.keepRetries()));
+        return Changes.requireAll(call, change);
     }
 
     /** Asks all masters: the topic may have left a broker, or have been deleted, since the pause. */
@@ -90,13 +92,9 @@ public final class GroupPauses {
             admin.topics()
                     .route(topic); // brokers accept any name, so a typo would look like a success
         }
-        return Changes.run(
-                call,
-                roster.all(),
-                wanted.partial(),
-                address ->
-                        pause.resume(
-                                address,
-                                topic.isEmpty() ? pause.pausedTopics(address) : List.of(topic)));
+        Change change = roster.all().change(IfMissing.REFUSE.unless(wanted.partial()));
+        change.each(
+                it -> pause.resume(it, topic.isEmpty() ? pause.pausedTopics(it) : List.of(topic)));
+        return Changes.requireAll(call, change);
     }
 }

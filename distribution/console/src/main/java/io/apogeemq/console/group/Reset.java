@@ -1,11 +1,14 @@
 package io.apogeemq.console.group;
 
+import static io.apogeemq.admin.operation.GroupReset.ALL_QUEUES;
+import static io.apogeemq.admin.operation.GroupReset.NO_OFFSET;
+import static io.apogeemq.admin.operation.GroupReset.TO_THE_END;
+
+import io.apogeemq.admin.operation.GroupReset;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
-import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.MessageQueue;
-import io.apogeemq.console.roster.Answers;
 import io.apogeemq.console.roster.Lineup;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
@@ -13,10 +16,7 @@ import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.lag.OffsetMove;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,24 +31,19 @@ import java.util.stream.Collectors;
  * <p>Threads: confined to one request.
  */
 final class Reset {
-    /** As a time: the end of each queue. */
-    static final long LATEST = -1;
 
     private static final Pattern ENTRY = Pattern.compile("(.{1,255}):(\\d{1,9}):(\\d{1,18})");
-    private static final int ALL_QUEUES = -1;
-    private static final long NO_OFFSET = -1;
 
-    private final AdminClient admin;
+    private final GroupReset reset;
     private final String group;
     private final String topic;
     private final Lineup masters;
-    private final Map<String, RocketMqReset> withoutPreviews = new HashMap<>();
 
     /** What a reset does, and which brokers it leaves out. */
     record Outcome(List<OffsetMove> moves, List<String> problems) {}
 
     Reset(AdminClient admin, Roster roster, String group, String topic) {
-        this.admin = admin;
+        this.reset = new GroupReset(admin);
         this.group = group;
         this.topic = topic;
         this.masters = roster.of(topic).masters();
@@ -58,17 +53,7 @@ final class Reset {
     Outcome preview(long millis) {
         var header =
                 new ResetOffsetRequestHeader(topic, group, ALL_QUEUES, NO_OFFSET, millis, true);
-        Answers<List<OffsetMove>> answers =
-                masters.ask(
-                                broker ->
-                                        preview(broker, header)
-                                                .orElseGet(
-                                                        () ->
-                                                                new RocketMqReset(
-                                                                                admin, broker,
-                                                                                group, topic)
-                                                                        .preview(millis)))
-                        .requireAny();
+        var answers = masters.ask(it -> reset.preview(it.address(), header)).requireAny();
         return new Outcome(
                 answers.values().stream()
                         .flatMap(List::stream)
@@ -91,7 +76,7 @@ final class Reset {
      */
     Outcome apply(String plan, boolean isPartAccepted) {
         SortedMap<MessageQueue, Long> targets = parse(plan);
-        targets.forEach(this::check);
+        targets.forEach((queue, offset) -> reset.preview(master(queue), header(queue, offset)));
         List<String> leftOut = new ArrayList<>(masters.wholeUnless(isPartAccepted).missing());
         for (BrokerNode broker : masters.brokers()) {
             if (targets.keySet().stream()
@@ -107,7 +92,9 @@ final class Reset {
 
         List<OffsetMove> done = new ArrayList<>();
         try {
-            targets.forEach((queue, offset) -> done.addAll(move(queue, offset)));
+            targets.forEach(
+                    (queue, offset) ->
+                            done.addAll(reset.apply(master(queue), header(queue, offset))));
         } catch (MqException e) {
             throw new HttpError(
                     502,
@@ -117,43 +104,12 @@ final class Reset {
         return new Outcome(done, leftOut);
     }
 
-    static ResetOffsetRequestHeader header(String group, MessageQueue queue, long offset) {
+    private ResetOffsetRequestHeader header(MessageQueue queue, long offset) {
         return new ResetOffsetRequestHeader(
-                queue.topic(), group, queue.queueId(), offset, LATEST, true);
+                topic, group, queue.queueId(), offset, TO_THE_END, true);
     }
 
-    private void check(MessageQueue queue, long offset) {
-        BrokerNode broker = master(queue);
-        if (withoutPreviews.containsKey(broker.brokerName())
-                || preview(broker, header(group, queue, offset)).isEmpty()) {
-            withoutPreviews
-                    .computeIfAbsent(
-                            broker.brokerName(),
-                            name -> new RocketMqReset(admin, broker, group, topic))
-                    .check(queue, offset);
-        }
-    }
-
-    private List<OffsetMove> move(MessageQueue queue, long offset) {
-        RocketMqReset other = withoutPreviews.get(queue.brokerName());
-        return other == null
-                ? admin.backlog().reset(master(queue).address(), header(group, queue, offset))
-                : List.of(other.apply(queue, offset));
-    }
-
-    /** Empty if the broker has no previews. */
-    private Optional<List<OffsetMove>> preview(BrokerNode broker, ResetOffsetRequestHeader header) {
-        try {
-            return Optional.of(admin.backlog().previewReset(broker.address(), header));
-        } catch (BrokerRefusedException e) {
-            if (e.isUnsupported()) {
-                return Optional.empty();
-            }
-            throw e;
-        }
-    }
-
-    private BrokerNode master(MessageQueue queue) {
+    private String master(MessageQueue queue) {
         Lineup one = masters.named(Set.of(queue.brokerName()));
         if (one.brokers().isEmpty()) {
             throw one.missing().isEmpty()
@@ -166,7 +122,7 @@ final class Reset {
                                     + "'")
                     : new HttpError(503, "nothing was done: " + one.missing().get(0));
         }
-        return one.brokers().get(0);
+        return one.brokers().get(0).address();
     }
 
     private SortedMap<MessageQueue, Long> parse(String plan) {

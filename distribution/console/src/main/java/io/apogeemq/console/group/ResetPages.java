@@ -1,5 +1,6 @@
 package io.apogeemq.console.group;
 
+import io.apogeemq.admin.operation.GroupReset;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.console.api.Doc;
@@ -120,7 +121,7 @@ public final class ResetPages {
                 switch (query.to()) {
                     case TIME -> call.ui().parseTime(query.time());
                     case EARLIEST -> 0;
-                    case LATEST -> Reset.LATEST;
+                    case LATEST -> GroupReset.TO_THE_END;
                 };
         return Moves.of(topic, new Reset(admin, roster, query.group(), topic).preview(millis));
     }

@@ -8,7 +8,6 @@ import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.Range;
 import io.apogeemq.console.api.Required;
 import io.apogeemq.console.frame.Site;
-import io.apogeemq.http.HttpError;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -70,11 +69,7 @@ public final class SkipPages {
 
     private Skipped skip(Order order) {
         MessageSkip skip = in(order.place());
-        try {
-            skip.skip(order.offset());
-        } catch (MessageSkip.NotBlocking e) {
-            throw new HttpError(409, e.getMessage());
-        }
+        skip.skip(order.offset());
         return new Skipped(order.offset(), label(skip.queue(), order.offset()));
     }
 

@@ -1,6 +1,9 @@
 package io.apogeemq.console.roster;
 
 import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.operation.Change;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.http.HttpError;
@@ -8,13 +11,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** The brokers to ask, one for each name, and the names that can't be asked. Immutable. */
 public final class Lineup {
@@ -47,18 +48,18 @@ public final class Lineup {
 
     /** Why the others will not. */
     public List<String> missing() {
-        return Stream.concat(
-                        absent.values().stream(),
-                        members.stream()
-                                .filter(it -> frozen.contains(it.address()))
-                                .map(
-                                        it ->
-                                                "broker '"
-                                                        + it.brokerName()
-                                                        + "' at "
-                                                        + it.address()
-                                                        + " does not answer"))
-                .toList();
+        return List.copyOf(missingByName().values());
+    }
+
+    private Map<String, String> missingByName() {
+        Map<String, String> all = new LinkedHashMap<>(absent);
+        for (BrokerNode broker : members) {
+            String name = broker.brokerName();
+            if (frozen.contains(broker.address())) {
+                all.put(name, "broker '" + name + "' at " + broker.address() + " does not answer");
+            }
+        }
+        return all;
     }
 
     /** For what only a master does: a name that has none is missing. */
@@ -107,13 +108,19 @@ public final class Lineup {
         return this;
     }
 
+    /** A change on the masters, as commands make it. */
+    public Change change(IfMissing rule) {
+        Lineup masters = masters().wholeUnless(rule != IfMissing.REFUSE);
+        return new Change(masters.brokers(), masters.missingByName(), rule);
+    }
+
     /** Asks all at once. */
     public <T> Answers<T> ask(Function<BrokerNode, T> question) {
         List<T> values = new ArrayList<>();
         Map<String, MqException> failures = new LinkedHashMap<>();
-        for (Reply<T> reply : fanout.each(brokers(), broker -> Reply.of(broker, question))) {
-            reply.value().ifPresent(values::add);
-            reply.failure().ifPresent(it -> failures.put(reply.broker().brokerName(), it));
+        for (Asked<T> asked : Asked.each(fanout, brokers(), BrokerNode::brokerName, question)) {
+            asked.answer().ifPresent(values::add);
+            asked.failure().ifPresent(it -> failures.put(asked.server(), it));
         }
         return new Answers<>(values, failures, missing());
     }
@@ -125,15 +132,5 @@ public final class Lineup {
 
     List<String> left() {
         return List.copyOf(absent.values());
-    }
-
-    private record Reply<T>(BrokerNode broker, Optional<T> value, Optional<MqException> failure) {
-        static <T> Reply<T> of(BrokerNode broker, Function<BrokerNode, T> question) {
-            try {
-                return new Reply<>(broker, Optional.of(question.apply(broker)), Optional.empty());
-            } catch (MqException e) {
-                return new Reply<>(broker, Optional.empty(), Optional.of(e));
-            }
-        }
     }
 }

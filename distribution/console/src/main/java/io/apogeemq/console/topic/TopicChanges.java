@@ -1,6 +1,8 @@
 package io.apogeemq.console.topic;
 
+import io.apogeemq.admin.census.SystemTopics;
 import io.apogeemq.admin.operation.Change;
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.admin.operation.TopicDeletion;
 import io.apogeemq.client.admin.AdminClient;
@@ -19,6 +21,7 @@ import io.apogeemq.console.frame.Cached;
 import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.console.frame.Site;
+import io.apogeemq.console.roster.Lineup;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.route.BrokerData;
@@ -118,17 +121,17 @@ public final class TopicChanges {
                 TopicConfig.of(wanted.topic(), 1, 1, QueuePermission.READ_WRITE)
                         .withAttributes(attributes);
         // A missing set may have the topic already.
-        List<String> problems = roster.all().masters().wholeUnless(wanted.partial()).missing();
-        List<BrokerNode> masters = masters(call, wanted.cluster());
+        Lineup all = roster.all().masters().wholeUnless(wanted.partial());
+        Lineup masters = Changes.inCluster(call, all, wanted.cluster());
         if (wanted.replicaSets() == ReplicaSets.ONE
                 || (wanted.replicaSets() == ReplicaSets.AUTO && Placement.needsOneSet(typed))) {
             masters = oneOf(call, masters, wanted.topic());
         }
-        int queues = wanted.queues().orElse(Placement.queuesOnEach(masters.size()));
+        int queues = wanted.queues().orElse(Placement.queuesOnEach(masters.brokers().size()));
         TopicConfig config = typed.withQueueNums(queues, queues);
-        Change change = new Change(masters);
+        Change change = masters.change(IfMissing.REFUSE.unless(wanted.partial()));
         change.each(address -> admin.topics().update(address, config));
-        Changes.requireAll(call, change, masters);
+        Changes.requireAll(call, change);
         int brokers = change.addresses().size();
         var created =
                 new Topic(
@@ -140,13 +143,13 @@ public final class TopicChanges {
                         brokers * queues,
                         OptionalLong.of(0),
                         OptionalDouble.of(0));
-        directory.amend(all -> all.with(created));
-        return new Changed(wanted.topic(), change.addresses(), problems);
+        directory.amend(it -> it.with(created));
+        return new Changed(wanted.topic(), change.addresses(), all.missing());
     }
 
-    private List<BrokerNode> oneOf(Call call, List<BrokerNode> masters, String topic) {
+    private Lineup oneOf(Call call, Lineup masters, String topic) {
         List<String> open =
-                masters.stream()
+                masters.brokers().stream()
                         .filter(it -> Placement.takesTopics(admin, it.address()))
                         .map(BrokerNode::brokerName)
                         .toList();
@@ -154,23 +157,7 @@ public final class TopicChanges {
             throw new HttpError(503, call.ui().t("topic.noOpenSet"));
         }
         List<String> chosen = Placement.choose(topic, open, 1);
-        return masters.stream().filter(it -> chosen.contains(it.brokerName())).toList();
-    }
-
-    private List<BrokerNode> masters(Call call, String cluster) {
-        if (!cluster.isEmpty()) {
-            return admin.cluster().masters(cluster);
-        }
-        List<BrokerNode> masters = admin.cluster().masters();
-        List<String> clusters = masters.stream().map(BrokerNode::cluster).distinct().toList();
-        if (clusters.isEmpty()) {
-            throw new HttpError(503, call.ui().t("topic.noMaster"));
-        }
-        if (clusters.size() > 1) {
-            throw new HttpError(
-                    400, call.ui().t("topic.whichCluster", String.join(", ", clusters)));
-        }
-        return masters;
+        return masters.where(it -> chosen.contains(it.brokerName()));
     }
 
     private Changed delete(Call call, Deletion wanted) {
@@ -178,7 +165,7 @@ public final class TopicChanges {
         if (!wanted.confirm().equals(topic)) {
             throw new HttpError(400, call.ui().t("frame.typeName", topic));
         }
-        var ownTopics = TopicDirectory.ownTopics(admin.cluster().brokers());
+        var ownTopics = new SystemTopics(admin.cluster().brokers());
         if (TopicDirectory.kind(topic, ownTopics) == Topic.Kind.SYSTEM) {
             throw new HttpError(400, call.ui().t("topic.isSystem", topic));
         }
@@ -193,7 +180,7 @@ public final class TopicChanges {
         List<String> problems = roster.of(topic).wholeUnless(wanted.partial()).missing();
         List<String> addresses = new ArrayList<>();
         for (String cluster : brokers.stream().map(BrokerData::cluster).distinct().toList()) {
-            var change = new Change(admin.cluster().masters(cluster));
+            var change = new Change(admin.cluster().masters(cluster), Map.of(), IfMissing.REFUSE);
             TopicDeletion.delete(admin, change, topic, cluster, () -> {}, log::warn);
             addresses.addAll(change.addresses());
         }

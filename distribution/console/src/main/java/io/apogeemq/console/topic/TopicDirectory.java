@@ -1,5 +1,6 @@
 package io.apogeemq.console.topic;
 
+import io.apogeemq.admin.census.SystemTopics;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.topic.TopicName;
@@ -7,9 +8,7 @@ import io.apogeemq.console.roster.Answers;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.remoting.protocol.topic.TopicSummary;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -31,7 +30,7 @@ public record TopicDirectory(List<Topic> topics, List<String> clusters, List<Str
     /** Asks the master of each broker name, or else its first slave. */
     public static TopicDirectory read(AdminClient admin, Roster roster) {
         List<BrokerNode> brokers = roster.registered();
-        Set<String> ownTopics = ownTopics(brokers);
+        var ownTopics = new SystemTopics(brokers);
         Answers<List<TopicSummary>> answers =
                 roster.all().ask(it -> admin.cluster().contents(it.address()).topicSummaries());
         SortedMap<String, Topic> all = new TreeMap<>();
@@ -62,29 +61,13 @@ public record TopicDirectory(List<Topic> topics, List<String> clusters, List<Str
                 topics.stream().filter(it -> !it.name().equals(name)).toList(), clusters, problems);
     }
 
-    /** The topics that brokers keep under their own names. */
-    static Set<String> ownTopics(List<BrokerNode> brokers) {
-        Set<String> names = new HashSet<>();
-        for (BrokerNode broker : brokers) {
-            names.add(broker.brokerName());
-            names.add(broker.cluster());
-            names.add(TopicName.replyTopic(broker.cluster()));
-        }
-        return names;
-    }
-
-    static Topic.Kind kind(String topic, Set<String> ownTopics) {
+    static Topic.Kind kind(String topic, SystemTopics ownTopics) {
         if (TopicName.isRetry(topic)) {
             return Topic.Kind.RETRY;
         }
         if (TopicName.isDeadLetter(topic)) {
             return Topic.Kind.DEAD_LETTER;
         }
-        // RocketMQ adds topics of this kind from release to release.
-        return topic.startsWith("RMQ_SYS_")
-                        || TopicName.isSystem(topic)
-                        || ownTopics.contains(topic)
-                ? Topic.Kind.SYSTEM
-                : Topic.Kind.APPLICATION;
+        return ownTopics.contains(topic) ? Topic.Kind.SYSTEM : Topic.Kind.APPLICATION;
     }
 }

@@ -1,5 +1,6 @@
 package io.apogeemq.console.topic;
 
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.admin.operation.TopicEdit;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
@@ -84,8 +85,7 @@ public final class TopicEdits {
         }
         return Changes.make(
                 call,
-                masters,
-                edit.partial(),
+                masters.change(IfMissing.REFUSE.unless(edit.partial())),
                 address -> {
                     TopicConfig before =
                             TopicEdit.apply(

@@ -1,5 +1,6 @@
 package io.apogeemq.console.user;
 
+import io.apogeemq.admin.operation.IfMissing;
 import io.apogeemq.admin.operation.UserEdit;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Action;
@@ -142,8 +143,7 @@ public final class UserChanges {
         }
         return Changes.make(
                 call,
-                masters,
-                wanted.partial(),
+                masters.change(IfMissing.REFUSE.unless(wanted.partial())),
                 address -> admin.users().create(address, name, password, wanted.type()));
     }
 
@@ -272,26 +272,17 @@ public final class UserChanges {
             masters.wholeUnless(isPartAccepted); // a missing broker may have the user
             throw new HttpError(404, call.ui().t("user.unknown", user));
         }
-        Outcome done =
-                Changes.make(
-                        call,
-                        masters.without(lacking),
-                        isPartAccepted || mayRevoke,
-                        address -> {
-                            if (files.containsKey(address)) {
-                                throw new MqException(
-                                        ErrorCategory.CALLER,
-                                        call.ui().t("user.readOnly", files.get(address)));
-                            }
-                            return step.apply(address);
-                        });
-        if (!isPartAccepted && !done.problems().isEmpty()) {
-            throw new HttpError(
-                    502,
-                    call.ui().t("change.doneOn", String.join(", ", done.brokers()))
-                            + " "
-                            + call.ui().t("change.missed", String.join("; ", done.problems())));
-        }
-        return done;
+        IfMissing rule = mayRevoke ? IfMissing.GO_ON : IfMissing.REFUSE;
+        return Changes.make(
+                call,
+                masters.without(lacking).change(rule.unless(isPartAccepted)),
+                address -> {
+                    if (files.containsKey(address)) {
+                        throw new MqException(
+                                ErrorCategory.CALLER,
+                                call.ui().t("user.readOnly", files.get(address)));
+                    }
+                    return step.apply(address);
+                });
     }
 }

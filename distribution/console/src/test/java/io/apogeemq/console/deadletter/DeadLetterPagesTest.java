@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.producer.SendReceipt;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.console.Http;
 import io.apogeemq.console.Traffic;
@@ -168,6 +170,69 @@ class DeadLetterPagesTest {
         awaitStates(redrives, List.of("stopped", "stopped"));
         for (JsonObject redrive : rows(http.json(redrives), "redrives")) {
             assertEquals(200, redrive.requireLong("sent") + redrive.requireLong("remaining"));
+        }
+    }
+
+    @Test
+    void redrivesToATopicThatHasMoved() {
+        String first = "id=" + giveUpAndMove(cluster, "moved").get(0).messageId();
+        String letters = "/api/v1/dlq/moved";
+
+        http.json(letters + "/redrives", first + "&open=true&target=origin");
+        awaitStates(letters + "/redrives", Collections.nCopies(2, "complete"));
+        Deadline.await(
+                () -> rows(http.json(letters + "?state=open"), "deadLetters").size() == 2,
+                () -> http.text(letters));
+        http.json(letters + "/redrives", "all=true&open=true&target=origin");
+
+        Deadline.await(
+                () ->
+                        rows(http.json(letters), "deadLetters").stream()
+                                        .filter(it -> it.has("redrivenMillis"))
+                                        .count()
+                                == 3,
+                () -> http.text(letters));
+        assertEquals(
+                3,
+                rows(http.json(letters + "/redrives"), "redrives").stream()
+                        .mapToLong(it -> it.requireLong("sent"))
+                        .sum());
+        String page = http.text("/dlq/moved");
+        assertTrue(page.contains("broker-a → broker-b"), page);
+        assertFalse(page.contains("<td class=\"bad\">"), page);
+    }
+
+    @Test
+    void saysWhyTheLettersOfAMovedTopicAreNotFetched(@TempDir Path home) {
+        try (var own = new ConsoleCluster(home)) {
+            String target = own.startBroker("broker-b");
+            giveUpAndMove(own, "closed");
+            own.admin()
+                    .topics()
+                    .update(target, TopicConfig.of("closed", 1, 1, QueuePermission.READ));
+            String redrives = "/api/v1/dlq/closed/redrives";
+
+            own.http().json(redrives, "all=true&target=origin");
+
+            Deadline.await(
+                    () -> own.http().text(redrives).contains("not fetched: "),
+                    () -> own.http().text(redrives));
+        }
+    }
+
+    /** Leaves three dead letters on broker-a, and their topic on broker-b. */
+    private static List<SendReceipt> giveUpAndMove(ConsoleCluster servers, String name) {
+        servers.operate(
+                "updateTopic -r 1 -w 1 -t "
+                        + name
+                        + " -b "
+                        + servers.admin().cluster().master("broker-a").address());
+        try (var shop = new Traffic(servers)) {
+            List<SendReceipt> sent =
+                    IntStream.range(0, 3).mapToObj(i -> shop.send(name, "key")).toList();
+            shop.giveUp(name, name, 3);
+            servers.operate("topicMove --to broker-b --finish --routeWait 0 -t " + name);
+            return sent;
         }
     }
 

@@ -50,13 +50,13 @@ class BacklogIT {
         prepare(servers);
 
         CommandLineRun preview =
-                run(servers, "skipAccumulatedMessage -g first -t Backlog --dryRun");
+                done(servers, "skipAccumulatedMessage -g first -t Backlog --dryRun");
         JsonObject before = progress(servers, "first");
         String text = done(servers, "consumerProgress -g first").out();
         done(servers, "skipAccumulatedMessage -g first -t Backlog");
         done(servers, "cloneGroupOffset -s first -d second -t Backlog");
 
-        assertEquals(1, preview.exitCode());
+        assertTrue(preview.out().matches("(?s).*Skipped: [1-9].*"), preview::toString);
         assertTrue(before.requireLong("readyTotal") >= 3);
         assertFalse(before.has("oldestAgeMillis"));
         assertTrue(text.contains("Waiting For Retry: N/A"), text);
