@@ -1,4 +1,6 @@
+@import io.apogeemq.common.topic.TopicName
 @import io.apogeemq.console.frame.Ui
+@import io.apogeemq.console.message.FoldedMessage
 @import io.apogeemq.console.message.MessageRow
 @import io.apogeemq.console.message.SearchPages
 @param Ui ui
@@ -21,13 +23,22 @@
         <th scope="col" class="col-tag"><span class="visually-hidden">${ui.t("message.open")}</span></th>
       </tr></thead>
       <tbody>
-        @for(MessageRow row : matches.messages())
+        @for(FoldedMessage folded : FoldedMessage.of(matches.messages()))
+          !{MessageRow row = folded.row();}
           <tr>
             <th scope="row"><a href="${row.url()}">${ui.exactTime(row.storeTimestamp())}</a><span class="below mono muted">${row.msgId()}</span></th>
             <td>
               @template.message.place(ui = ui, topic = row.addressedTopic(), owner = row.group())
               @if(!row.isParked())<span class="muted">· ${row.brokerName()} / ${row.queueId()} / ${Long.toString(row.queueOffset())}</span>@endif
               @for(var state : row.states())<span class="below">@template.message.state(ui = ui, state = state, withGroup = row.group().isEmpty())</span>@endfor
+              @if(!folded.copies().isEmpty())
+                <details class="below" open="${row.states().isEmpty()}">
+                  <summary class="muted">${ui.t("message.folded", folded.copies().size())}</summary>
+                  @for(MessageRow copy : folded.copies())
+                    <span class="below"><a href="${copy.url()}">${ui.exactTime(copy.storeTimestamp())}</a> ${ui.t(TopicName.isDeadLetter(copy.topic()) ? "message.state.DEAD_LETTER" : "message.retry")} · ${copy.group()}</span>
+                  @endfor
+                </details>
+              @endif
             </td>
             @if(ui.policy().showsContent())
               <td class="mono">${row.keys().orElse("")}</td>

@@ -83,6 +83,25 @@ class MessageOutcomeTest {
     }
 
     @Test
+    void aSearchFoldsRetriesAndDeadLettersIntoTheirMessage() {
+        String offsetId = fail("eu%folded", "eu%folding", "broker-b", 0);
+        String id =
+                column(http.json("/api/v1/messages?id=" + offsetId), "messages", "msgId").get(0);
+        String search = "/messages?id=" + id;
+        Supplier<List<String>> copies =
+                () -> column(http.json("/api/v1" + search), "messages", "offsetMsgId");
+        Deadline.await(
+                () -> copies.get().size() == 2 && http.text(search).contains(">Dead letter"),
+                () -> http.text(search));
+
+        String table = http.text(search).split("</?tbody>", -1)[1];
+
+        assertEquals(1, table.split("<tr>", -1).length - 1, table);
+        assertTrue(table.split("class=\"badge", -1).length - 1 <= 1, table);
+        copies.get().forEach(it -> assertTrue(table.contains("/messages/" + it), table));
+    }
+
+    @Test
     void soIsARetry() {
         assertOutcome(
                 "refunds",

@@ -65,15 +65,16 @@ public final class RelatedRecords {
                     .orElse(List.of())
                     .stream()
                     .filter(it -> groupOf(message).isPresent() || isOfGroup(it.message()))
-                    .filter(
-                            it ->
-                                    !Collections.disjoint(
-                                            originsOf(message),
-                                            originsOf(Followed.of(it.message()))))
+                    .filter(it -> shareOrigin(message, Followed.of(it.message())))
                     .toList();
         } catch (NotFoundException e) {
             return List.of();
         }
+    }
+
+    /** Whether both were first sent to the same topic. */
+    public static boolean shareOrigin(Followed one, Followed other) {
+        return !Collections.disjoint(originsOf(one), originsOf(other));
     }
 
     /** Whether it is a retry or a dead letter. */
