@@ -39,7 +39,8 @@
               @template.ui.sortable(ui = ui, page = view.topics(), column = "messages", text = ui.t("topic.messages"), numeric = true)
               @template.ui.sortable(ui = ui, page = view.topics(), column = "in", text = ui.t("frame.in"), numeric = true)
               @template.ui.sortable(ui = ui, page = view.topics(), column = "queues", text = ui.t("topic.tab.queues"), numeric = true)
-              <th scope="col" class="num">${ui.t("nav.brokers")}</th>
+              <th scope="col" class="num">${ui.t("topic.retention")}</th>
+                <th scope="col" class="num">${ui.t("topic.replicaSets")}</th>
             </tr>
             </thead>
             <tbody>
@@ -60,7 +61,8 @@
                 <td class="num">${ui.number(topic.messages()) + ui.orMore(view.problems())}</td>
                 <td class="num ${topic.inTps().orElse(0) > 0 ? "" : "muted"}">${topic.inTps().isPresent() ? ui.rate(topic.inTps().getAsDouble()) : Ui.UNKNOWN}</td>
                 <td class="num">${topic.readQueues() == topic.writeQueues() ? ui.number(topic.writeQueues()) : ui.t("topic.readWrite", topic.readQueues(), topic.writeQueues())}</td>
-                <td class="num">${topic.brokers()}</td>
+                <td class="num">${ui.period(view.retentions().of(topic.name()))}</td>
+                  <td class="num">${topic.brokers()}</td>
               </tr>
             @endfor
             </tbody>

@@ -21,6 +21,7 @@ import io.apogeemq.console.overview.SearchPage;
 import io.apogeemq.console.overview.TrendPages;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.console.session.Entrance;
+import io.apogeemq.console.topic.RetentionDirectory;
 import io.apogeemq.console.topic.TopicChanges;
 import io.apogeemq.console.topic.TopicDirectory;
 import io.apogeemq.console.topic.TopicEdits;
@@ -197,11 +198,17 @@ public final class Console implements AutoCloseable {
                 groups,
                 new TrendPages(all, admin, roster, groups, payer));
         new SearchPage(all, brokers, topics, groups, new MessageFinder(admin, roster));
-        new TopicListPage(all, topics);
+        Cached<RetentionDirectory> retentions =
+                all.cached(
+                        FRESH,
+                        () -> RetentionDirectory.read(admin, roster),
+                        it -> it.millis().size(),
+                        payer);
+        new TopicListPage(all, topics, retentions);
         all.script("edit.js");
         new TopicEdits(all, admin, roster);
         new TopicChanges(all, admin, roster, topics);
-        new TopicPages(all, admin, roster, groups);
+        new TopicPages(all, admin, roster, groups, retentions);
         new BrokerPages(all, admin, brokers);
         new ServersPage(all, roster.survey());
         new UserPages(all, admin, roster);

@@ -22,15 +22,18 @@ public record TopicRetentions(Map<String, Duration> byTopic, Optional<Duration> 
 
     /** Takes two requests, however many topics there are. */
     public static TopicRetentions ask(AdminClient admin, String address) {
-        Map<String, Duration> byTopic = new HashMap<>();
-        for (TopicConfig topic : admin.cluster().contents(address).topics().values()) {
-            Retention.of(topic).ifPresent(it -> byTopic.put(topic.topicName(), it));
-        }
+
         Optional<Duration> ofBroker =
                 Asked.of(address, () -> admin.cluster().brokerConfig(address))
                         .answer()
                         .map(it -> it.get(SETTING))
                         .map(TopicRetentions::parse);
+        Map<String, Duration> byTopic = new HashMap<>();
+        for (TopicConfig topic : admin.cluster().contents(address).topics().values()) {
+            Retention.of(topic)
+                    .or(() -> ofBroker)
+                    .ifPresent(it -> byTopic.put(topic.topicName(), it));
+        }
         return new TopicRetentions(Map.copyOf(byTopic), ofBroker);
     }
 

@@ -112,6 +112,11 @@ public final class Ui {
                 : t("time.millis", time.toMillis());
     }
 
+    /** A time that was configured, such as {@code 3 d}: without a last part that is 0. */
+    public String period(OptionalLong millis) {
+        return duration(millis).replaceFirst(" 0 \\S+$", "");
+    }
+
     /** A duration, or {@link #UNKNOWN}. */
     public String duration(OptionalLong millis) {
         return millis.isPresent() ? duration(millis.getAsLong()) : UNKNOWN;

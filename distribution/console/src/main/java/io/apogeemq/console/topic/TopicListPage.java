@@ -27,11 +27,15 @@ public final class TopicListPage {
     public record Listing(
             Page<Topic> topics,
             @Doc("Why brokers are missing from the sums") List<String> problems,
-            @PageOnly List<String> clusters) {}
+            @PageOnly List<String> clusters,
+            @PageOnly RetentionDirectory retentions) {}
 
     private final Cached<TopicDirectory> directory;
+    private final Cached<RetentionDirectory> retentions;
 
-    public TopicListPage(Site site, Cached<TopicDirectory> directory) {
+    public TopicListPage(
+            Site site, Cached<TopicDirectory> directory, Cached<RetentionDirectory> retentions) {
+        this.retentions = retentions;
         this.directory = directory;
         site.texts("topic");
         site.view("/topics", Query.class, Listing.class, (call, query) -> list(query))
@@ -40,6 +44,7 @@ public final class TopicListPage {
     }
 
     private Listing list(Query query) {
+        retentions.prepare();
         TopicDirectory all = directory.get();
         List<Topic> wanted =
                 all.topics().stream()
@@ -47,6 +52,9 @@ public final class TopicListPage {
                         .filter(topic -> NameFilter.matches(topic.name(), query.q()))
                         .toList();
         return new Listing(
-                query.paging().of(wanted, COLUMNS, "name"), all.problems(), all.clusters());
+                query.paging().of(wanted, COLUMNS, "name"),
+                all.problems(),
+                all.clusters(),
+                retentions.get());
     }
 }

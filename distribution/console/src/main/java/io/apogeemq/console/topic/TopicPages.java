@@ -73,7 +73,8 @@ public final class TopicPages {
             long lastWriteMillis,
             @Doc("The messages of the fullest queue") long largestQueue,
             Page<Queue> queues,
-            List<String> problems) {}
+            List<String> problems,
+            @PageOnly OptionalLong retentionMillis) {}
 
     /** A consumer group, with its lag in this topic alone. */
     public record Consumer(
@@ -130,8 +131,15 @@ public final class TopicPages {
     private final AdminClient admin;
     private final Roster roster;
     private final Cached<GroupDirectory> groups;
+    private final Cached<RetentionDirectory> retentions;
 
-    public TopicPages(Site site, AdminClient admin, Roster roster, Cached<GroupDirectory> groups) {
+    public TopicPages(
+            Site site,
+            AdminClient admin,
+            Roster roster,
+            Cached<GroupDirectory> groups,
+            Cached<RetentionDirectory> retentions) {
+        this.retentions = retentions;
         this.admin = admin;
         this.roster = roster;
         this.groups = groups;
@@ -154,6 +162,7 @@ public final class TopicPages {
     }
 
     private Queues queues(Query query) {
+        retentions.prepare();
         var brokers = roster.of(query.topic()).ask(it -> part(it.address(), query.topic()));
         List<Queue> all =
                 brokers.values().stream()
@@ -166,7 +175,8 @@ public final class TopicPages {
                 all.stream().mapToLong(Queue::lastWriteMillis).max().orElse(0),
                 all.stream().mapToLong(Queue::messages).max().orElse(0),
                 query.paging().of(all, QUEUE_COLUMNS, "queue"),
-                brokers.problems());
+                brokers.problems(),
+                retentions.get().of(query.topic()));
     }
 
     private Part part(String address, String topic) {
