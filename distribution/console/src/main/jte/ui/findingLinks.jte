@@ -3,6 +3,7 @@
 @import io.apogeemq.admin.finding.Finding
 @import io.apogeemq.admin.finding.Kind
 @import io.apogeemq.console.frame.FindingLink
+@import io.apogeemq.console.frame.Link
 @import io.apogeemq.console.frame.Ui
 @param Ui ui
 @param Finding finding
@@ -11,6 +12,9 @@
 <p class="links">
   @if(finding.kind() == Kind.BLOCKED_QUEUE && finding.facts().get("queueId") instanceof Fact.Amount queueId)
     @template.group.skipLink(ui = ui, group = about.group(), topic = about.topic(), brokerName = about.brokerName(), queueId = queueId.value())
+  @endif
+  @if(!finding.text("offsetMsgId").isEmpty())
+    <a href="${Link.to("messages", finding.text("offsetMsgId")).url()}">@template.ui.icon(name = "messages")${ui.t("group.blocker")}</a>
   @endif
   @for(FindingLink link : FindingLink.of(finding.kind(), about))
     <a href="${link.link().url()}">@template.ui.icon(name = link.list())${link.text(ui)}</a>

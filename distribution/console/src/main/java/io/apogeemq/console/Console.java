@@ -2,6 +2,7 @@ package io.apogeemq.console;
 
 import io.apogeemq.admin.census.Census;
 import io.apogeemq.admin.doctor.Doctor;
+import io.apogeemq.admin.explain.StalledGroups;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.budget.Account;
@@ -192,7 +193,8 @@ public final class Console implements AutoCloseable {
                         payer);
         new OverviewPage(
                 all,
-                new Doctor(roster.survey(), Refused.PATIENCE),
+                new Doctor(roster.survey(), Refused.PATIENCE)
+                        .refinedBy(new StalledGroups(admin, roster.fanout())),
                 brokers,
                 topics,
                 groups,

@@ -5,6 +5,7 @@ import io.apogeemq.admin.DiagnosisOutput;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.doctor.Doctor;
+import io.apogeemq.admin.explain.StalledGroups;
 import io.apogeemq.admin.finding.Diagnosis;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -38,7 +39,9 @@ public final class DoctorCommand {
 
     private static void run(Invocation call) {
         var output = new DiagnosisOutput(call);
-        var doctor = new Doctor(call.admin(), call.fanout());
+        var doctor =
+                new Doctor(call.admin(), call.fanout())
+                        .refinedBy(new StalledGroups(call.admin(), call.fanout()));
         if (!call.arguments().has("bundle")) {
             output.answer(doctor.examine());
             return;

@@ -5,6 +5,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.doctor.ClusterHealth;
 import io.apogeemq.admin.doctor.Doctor;
+import io.apogeemq.admin.explain.StalledGroups;
 import io.apogeemq.admin.group.GroupTable;
 import io.apogeemq.admin.output.BrokerRow;
 
@@ -21,7 +22,10 @@ public final class StatusCommand {
 
     private static void run(Invocation call) {
         call.admin().cluster().info(); // fails like other commands if no NameServer answers
-        ClusterHealth health = new Doctor(call.admin(), call.fanout()).health();
+        ClusterHealth health =
+                new Doctor(call.admin(), call.fanout())
+                        .refinedBy(new StalledGroups(call.admin(), call.fanout()))
+                        .health();
         GroupTable groups =
                 GroupTable.ask(
                         call,

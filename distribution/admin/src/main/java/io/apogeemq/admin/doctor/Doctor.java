@@ -12,6 +12,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.remoting.protocol.inspect.Refused;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Examines a cluster. No request is for a single group, or for a topic that takes messages.
@@ -65,6 +66,7 @@ public final class Doctor {
 
     private final ClusterSurvey survey;
     private final Check refusals;
+    private final UnaryOperator<Diagnosis> refinement;
 
     /** Uses the connections of the client, with a timeout of its own. */
     public Doctor(AdminClient admin) {
@@ -78,18 +80,28 @@ public final class Doctor {
 
     /** @param patience how long requests may be refused that their senders repeat by themselves */
     public Doctor(ClusterSurvey survey, Duration patience) {
+        this(survey, new RefusedRequests(patience), UnaryOperator.identity());
+    }
+
+    private Doctor(ClusterSurvey survey, Check refusals, UnaryOperator<Diagnosis> refinement) {
         this.survey = survey;
-        this.refusals = new RefusedRequests(patience);
+        this.refusals = refusals;
+        this.refinement = refinement;
+    }
+
+    /** With a last step, which may ask about single groups. */
+    public Doctor refinedBy(UnaryOperator<Diagnosis> step) {
+        return new Doctor(survey, refusals, step);
     }
 
     public Diagnosis examine() {
-        return settledLook(false).diagnosis;
+        return refinement.apply(settledLook(false).diagnosis);
     }
 
     /** The diagnosis with the state of each server, both from the same answers. */
     public ClusterHealth health() {
         Look look = settledLook(true);
-        return ClusterHealth.of(look.cluster, look.diagnosis);
+        return ClusterHealth.of(look.cluster, refinement.apply(look.diagnosis));
     }
 
     private record Look(ClusterFacts cluster, Diagnosis diagnosis) {}

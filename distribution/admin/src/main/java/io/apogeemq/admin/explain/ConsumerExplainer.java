@@ -74,6 +74,7 @@ public final class ConsumerExplainer {
 
     public Diagnosis explain(String group) {
         Findings findings = new Findings();
+        var survey = new GroupSurvey(connections, fanout, group, patience);
         Registry registry =
                 Registry.ask(
                         fanout,
@@ -88,8 +89,7 @@ public final class ConsumerExplainer {
         } else if (group.isBlank()) { // a broker would take it for all groups
             findings.add(NoMember.unknown(group));
         } else {
-            GroupFacts facts =
-                    new GroupSurvey(connections, fanout, group, patience).gather(registry);
+            GroupFacts facts = survey.gather(registry);
             CHECKS.forEach(check -> check.run(facts, findings));
             List<String> gone =
                     GoneSets.ask(
@@ -109,7 +109,8 @@ public final class ConsumerExplainer {
                 && isOfNodes(registry)) {
             findings.speakOfNodes();
         }
-        return findings.diagnosis(connections.nameServers().addresses());
+        Diagnosis all = findings.diagnosis(connections.nameServers().addresses());
+        return all.with(fanout.each(all.findings(), survey::withMessage));
     }
 
     private boolean isOfNodes(Registry registry) {

@@ -1,7 +1,10 @@
 package io.apogeemq.admin.explain;
 
 import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Fact;
+import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.admin.lag.GroupRoutes;
@@ -268,10 +271,26 @@ final class GroupSurvey {
 
     /** Empty if it can't be read; the finding then has its offset alone. */
     private Optional<MessageExt> message(StalledQueue blocked) {
-        long offset = blocked.holder().orElseThrow().queueOffset();
-        MessageQueue queue = blocked.queue();
+        return message(blocked.queue(), blocked.holder().orElseThrow().queueOffset());
+    }
+
+    /** Adds the id of the message to a finding that has only its place. */
+    Finding withMessage(Finding finding) {
+        if (finding.text("offsetMsgId").isEmpty()
+                && finding.facts().get("queueId") instanceof Fact.Amount id
+                && finding.facts().get("queueOffset") instanceof Fact.Amount offset) {
+            About about = finding.about();
+            var queue = new MessageQueue(about.topic(), about.brokerName(), (int) id.value());
+            return message(queue, offset.value())
+                    .map(it -> finding.with("offsetMsgId", new Fact.Text(it.offsetMsgId())))
+                    .orElse(finding);
+        }
+        return finding;
+    }
+
+    private Optional<MessageExt> message(MessageQueue queue, long offset) {
         return Asked.of(
-                        blocked.broker().node().address(),
+                        queue.brokerName(),
                         () -> admin.reader(queue.topic()).pull(queue, offset, 1))
                 .answer()
                 .flatMap(

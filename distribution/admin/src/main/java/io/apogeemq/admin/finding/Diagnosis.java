@@ -25,6 +25,12 @@ public record Diagnosis(
         return FoldedFinding.fold(findings);
     }
 
+    /** The same with other findings, which are sorted again. */
+    public Diagnosis with(List<Finding> changed) {
+        return new Diagnosis(
+                changed.stream().sorted(Findings.ORDER).toList(), omitted, unchecked, remarks);
+    }
+
     public Verdict verdict() {
         if (has(Severity.CRITICAL)) {
             return Verdict.CRITICAL;

@@ -87,7 +87,7 @@ public record Finding(
         return with(LAYOUT, new Fact.Text("nodes"));
     }
 
-    Finding with(String name, Fact fact) {
+    public Finding with(String name, Fact fact) {
         Map<String, Fact> more = new LinkedHashMap<>(facts);
         more.put(name, fact);
         return new Finding(kind, variant, severity, about, more, arguments, alternative);

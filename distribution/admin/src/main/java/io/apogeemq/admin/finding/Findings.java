@@ -17,6 +17,9 @@ public final class Findings {
     /** One cause can affect thousands of groups. A check adds its worst findings first. */
     public static final int MAX_PER_KIND = 20;
 
+    static final Comparator<Finding> ORDER =
+            Comparator.comparing(Finding::severity).reversed().thenComparing(Finding::kind);
+
     private final List<Finding> found = new ArrayList<>();
     private final List<Finding> remarks = new ArrayList<>();
     private final Map<Unchecked.Reason, Map<Kind, SortedSet<String>>> gaps =
@@ -89,7 +92,7 @@ public final class Findings {
 
     /** Ends the run. The commands of the remedies will name these NameServers. */
     public Diagnosis diagnosis(String nameServers) {
-        found.sort(Comparator.comparing(Finding::severity).reversed().thenComparing(Finding::kind));
+        found.sort(ORDER);
         Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
         List<Finding> shown = new ArrayList<>();
         for (Finding finding : found) {
