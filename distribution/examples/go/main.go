@@ -59,7 +59,7 @@ func main() {
 	time.Sleep(time.Second) // Shutdown commits only what the listener has finished
 }
 
-// The client takes a host name only behind "http://", although it speaks no HTTP there.
+// The client takes a host name only after "http://", although it speaks no HTTP there.
 func nameServers() []string {
 	list := os.Getenv("NAMESRV_ADDR")
 	if list == "" {

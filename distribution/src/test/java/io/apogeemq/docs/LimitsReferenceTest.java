@@ -18,6 +18,12 @@ class LimitsReferenceTest {
             page.put(kind.label(), "`" + kind.label() + "` | " + budget.limit(kind) / MIB);
         }
         page.put("pool", Long.toString(budget.poolBytes() / MIB));
+        page.check();
+    }
+
+    @Test
+    void hasTheDetailsThatTheCodeEnforces() throws IOException {
+        var page = ReferencePage.internal("limits-in-detail.md");
         putHttp(page, "console", (HttpLimits) ReferencePage.constant("console.Console#LIMITS"));
         putHttp(page, "metrics", HttpLimits.SMALL);
         page.check();

@@ -39,7 +39,7 @@ class QuirksReferenceTest {
         for (ClientQuirk quirk : ClientQuirk.values()) {
             rows.append(ReferencePage.row(clients(quirk), comment(quirk, source)));
         }
-        new ReferencePage("client-quirks.md").put("quirks", rows.toString()).check();
+        ReferencePage.internal("client-quirks.md").put("quirks", rows.toString()).check();
     }
 
     private static String clients(ClientQuirk quirk) {

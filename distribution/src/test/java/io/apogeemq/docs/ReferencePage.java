@@ -32,11 +32,22 @@ public final class ReferencePage {
     private static final Pattern PLACE = Pattern.compile("\\{\\{([^}]+)}}");
     private static final String NOTICE = "<!-- Generated from the code. -->\n";
 
+    private final String folder;
     private final String file;
     private final Map<String, String> parts = new HashMap<>();
 
     public ReferencePage(String file) {
+        this("reference", file);
+    }
+
+    private ReferencePage(String folder, String file) {
+        this.folder = folder;
         this.file = file;
+    }
+
+    /** A page of {@code docs/internals}. Its template lies beside the others. */
+    static ReferencePage internal(String file) {
+        return new ReferencePage("internals", file);
     }
 
     /** The template must use it. So a new finding, alert or limit can't be forgotten there. */
@@ -55,7 +66,7 @@ public final class ReferencePage {
 
         String expected =
                 NOTICE + places.replaceAll(it -> Matcher.quoteReplacement(text(it.group(1))));
-        Path page = ROOT.resolve("docs/reference").resolve(file);
+        Path page = ROOT.resolve("docs").resolve(folder).resolve(file);
         if (Boolean.getBoolean("docs.write")) {
             Files.writeString(page, expected);
         }

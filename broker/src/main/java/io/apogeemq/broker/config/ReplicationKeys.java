@@ -20,7 +20,7 @@ public final class ReplicationKeys {
                     .range(1, 16)
                     .reloadable()
                     .means(
-                            "SYNC_MASTER: copies, the master's included, behind a SEND_OK; at least 2"
+                            "SYNC_MASTER: copies, the master's included, that a SEND_OK needs; at least 2"
                                     + " whatever the value")
                     .build();
     public static final ConfigKey MIN_IN_SYNC_REPLICAS =

@@ -33,7 +33,7 @@ class DifferentialIT {
     private static final int SEEDS = Integer.getInteger("differential.seeds", 3);
     private static final long FIRST_SEED = Long.getLong("differential.firstSeed", 1);
 
-    private static final Path PAGE = Path.of("../../docs/reference/compatibility.md");
+    private static final Path PAGE = Path.of("../../docs/internals/compatibility.md");
 
     /** Plays wait for timers most of their time. */
     private static final int PLAYS_AT_ONCE = 24;
@@ -126,7 +126,7 @@ class DifferentialIT {
     void theTestAndThePageListTheSameDifferences() throws IOException {
         List<String> rows =
                 Files.readAllLines(PAGE).stream()
-                        .dropWhile(line -> !line.equals("### Answers to requests"))
+                        .dropWhile(line -> !line.equals("## Answers to requests"))
                         .skip(1)
                         .takeWhile(line -> !line.startsWith("#"))
                         .filter(line -> line.startsWith("| ") && !line.startsWith("| case |"))

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A difference that "Where we answer otherwise" in {@code compatibility.md} documents. The last three
+ * A difference that "Answers to requests" in {@code internals/compatibility.md} documents. The last three
  * components are regular expressions.
  *
  * @param row the first cell of its row there
