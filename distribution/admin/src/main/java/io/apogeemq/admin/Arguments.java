@@ -123,12 +123,25 @@ public final class Arguments {
         return time;
     }
 
-    /** Says how each time was read. Leaves out the present, and numbers that stand for an end of a queue. */
+    /** The same for a time that decides what is skipped, dropped or sent again. */
+    public OptionalLong plausibleTime(String longName) {
+        OptionalLong time = time(longName);
+        if (time.isPresent()
+                && !TypedTime.isPlausible(require(longName), time.getAsLong(), nowMillis)) {
+            throw new UsageProblem(
+                    "--%s '%s' is no plausible time, because a number means milliseconds since 1970; write it like -1h or 2026-01-31T08:00"
+                            .formatted(longName, require(longName)));
+        }
+        return time;
+    }
+
+    /** Says how each time was read. Leaves out the present, and what stands for an end of a queue. */
     public List<String> understoodTimes() {
         List<String> lines = new ArrayList<>();
         for (Option option : line.getOptions()) {
             String name = option.getLongOpt();
-            if (OptionTexts.isTime(option) && !require(name).matches("(?i)now|0|-?1")) {
+            if (OptionTexts.isTime(option)
+                    && !require(name).matches("(?i)now|earliest|latest|0|-?1")) {
                 String time = TimeText.zoned(time(name).orElseThrow(), ZoneId.systemDefault());
                 lines.add("--" + name + " '" + require(name) + "' is read as " + time);
             }

@@ -108,6 +108,39 @@ class EverydayCommandsTest {
         assertEquals(1, json(relative).requireLong("repeated"));
     }
 
+    @Test
+    void onlyASearchTakesANumberThatIsNoPlausibleTime() {
+        prepare("Slipped", "slipped", 1);
+        for (String number : List.of("20270101080000000", "2026", "3600", "7798736400000")) {
+            for (String change :
+                    List.of(
+                            "resetOffsetByTime -g slipped -t Slipped -s ",
+                            "dlqDismiss -g slipped -b ",
+                            "dlqDismiss -g slipped -e ",
+                            "dlqRedrive -g slipped -b ",
+                            "dlqRedrive -g slipped -e ")) {
+                CommandLineRun refused = run((change + number).split(" "));
+                assertEquals(2, refused.exitCode(), refused::toString);
+                assertTrue(refused.err().contains("no plausible time"), refused::toString);
+            }
+            assertDone(run("printMsg", "-t", "Slipped", "-b", number));
+        }
+    }
+
+    @Test
+    void resetsToEitherEndByItsNameOrAUsualNumber() {
+        prepare("Ends", "ends", 1);
+        String reset = "resetOffsetByTime -g ends -t Ends --output json -s ";
+        assertDone(run((reset + "0").split(" ")));
+        for (String end : List.of("latest", "-1", "9999999999999", "9223372036854775807")) {
+            for (String start : List.of("Earliest", "0", "1")) {
+                assertEquals(1, json(run((reset + end).split(" "))).requireLong("skipped"), end);
+                assertEquals(
+                        1, json(run((reset + start).split(" "))).requireLong("repeated"), start);
+            }
+        }
+    }
+
     /** As the start scripts of test containers do. */
     @Test
     void needsNoNameServerToReachOneBroker() {

@@ -35,7 +35,7 @@ public final class ResetOffset {
                                 OptionTexts.required(
                                         "s",
                                         "timestamp",
-                                        "where to go on; 0 is the start of the queue, now its end")))
+                                        "where to go on; earliest is the start of the queue, latest its end")))
                 .value("f", "force", "false: a time only resets backwards (default true)")
                 .value("c", "cluster", "only on brokers of this cluster")
                 .value("b", "broker", "only on this broker, host:port")
@@ -54,7 +54,7 @@ public final class ResetOffset {
         requireTogether(arguments, "queue", "broker");
         requireTogether(arguments, "offset", "queue");
         String when = arguments.require("timestamp");
-        long millis = arguments.time("timestamp").orElseThrow();
+        long millis = arguments.plausibleTime("timestamp").orElseThrow();
         ResetOffsetRequestHeader header =
                 new ResetOffsetRequestHeader(
                         arguments.require("topic"),

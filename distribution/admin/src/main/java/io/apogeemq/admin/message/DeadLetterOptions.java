@@ -5,7 +5,9 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.commons.cli.Options;
 
@@ -30,7 +32,7 @@ final class DeadLetterOptions {
 
     /** For a command that changes letters: it takes all of them only if {@code --all} says so. */
     static DeadLetterFilter filterOrAll(Arguments arguments) {
-        DeadLetterFilter filter = filter(arguments);
+        DeadLetterFilter filter = filter(arguments, arguments::plausibleTime);
         if (filter.equals(DeadLetterFilter.ALL) != arguments.has("all")) {
             throw new UsageProblem(
                     "either select messages by id, key, topic or time, or use --all for all dead letters of the group");
@@ -39,6 +41,11 @@ final class DeadLetterOptions {
     }
 
     static DeadLetterFilter filter(Arguments arguments) {
+        return filter(arguments, arguments::time);
+    }
+
+    private static DeadLetterFilter filter(
+            Arguments arguments, Function<String, OptionalLong> times) {
         Set<String> ids =
                 Arrays.stream(arguments.text("msgId").orElse("").split(",", -1))
                         .map(String::trim)
@@ -48,7 +55,7 @@ final class DeadLetterOptions {
                 ids,
                 arguments.text("msgKey").orElse(""),
                 arguments.text("originTopic").orElse(""),
-                arguments.time("beginTimestamp").orElse(0),
-                arguments.time("endTimestamp").orElse(Long.MAX_VALUE));
+                times.apply("beginTimestamp").orElse(0),
+                times.apply("endTimestamp").orElse(Long.MAX_VALUE));
     }
 }

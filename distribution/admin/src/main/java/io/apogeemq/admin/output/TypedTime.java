@@ -10,6 +10,7 @@ import java.time.ZoneId;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -20,7 +21,13 @@ import java.util.stream.Stream;
  */
 public final class TypedTime {
     public static final String FORMS =
-            "now, -1h, 2026-01-31 08:00, ISO 8601, 2026-01-31#08:00:00:000, or milliseconds since 1970";
+            "earliest, latest, now, -1h, 2026-01-31 08:00, ISO 8601, 2026-01-31#08:00:00:000, or milliseconds since 1970";
+
+    /** What scripts write for the start or the end of a queue. */
+    private static final Set<Long> BOUNDS = Set.of(0L, 1L, 9_999_999_999_999L, Long.MAX_VALUE);
+
+    private static final long YEAR_2000 = 946_684_800_000L;
+    private static final Duration MOST_AHEAD = Duration.ofDays(366);
 
     private static final Pattern RELATIVE = Pattern.compile("[+-](\\d{1,9} ?[smhd]){1,4}");
     private static final Pattern AMOUNT = Pattern.compile("(\\d+) ?([smhd])");
@@ -76,7 +83,10 @@ public final class TypedTime {
      */
     public static OptionalLong parse(String typed, long nowMillis, ZoneId zone) {
         String text = typed.strip();
-        if (text.equalsIgnoreCase("now") || text.equalsIgnoreCase("currentTimeMillis")) {
+        if (text.equalsIgnoreCase("earliest")) {
+            return OptionalLong.of(0);
+        }
+        if (isPresentTime(text)) {
             return OptionalLong.of(nowMillis);
         }
         try {
@@ -93,6 +103,23 @@ public final class TypedTime {
         } catch (DateTimeException | ArithmeticException | NumberFormatException e) {
             return OptionalLong.empty();
         }
+    }
+
+    /** A reset takes these words for the end of the queue, whatever the broker's clock says. */
+    public static boolean isPresentTime(String typed) {
+        return typed.strip().matches("(?i)now|latest|currentTimeMillis");
+    }
+
+    /**
+     * Whether a time may decide what is skipped or dropped. A number far from the present is more
+     * likely a year, a duration or a date.
+     *
+     * @param millis what {@link #parse} has made of the text
+     */
+    public static boolean isPlausible(String typed, long millis, long nowMillis) {
+        return !typed.strip().matches("\\d+")
+                || BOUNDS.contains(millis)
+                || (millis >= YEAR_2000 && millis <= nowMillis + MOST_AHEAD.toMillis());
     }
 
     private static long distanceMillis(String text) {

@@ -59,7 +59,7 @@ final class BackupCommands {
                 arguments.has("backup")
                         ? OptionalInt.of(arguments.intOr("backup", 1, 1, Integer.MAX_VALUE))
                         : OptionalInt.empty();
-        OptionalLong until = arguments.time("until");
+        OptionalLong until = arguments.plausibleTime("until");
         BackupFolder folder = BackupFolder.existing(Path.of(arguments.require("from")));
         return new Restore(folder, layout, out).run(number, until)
                 ? MqStore.SOUND
@@ -69,7 +69,7 @@ final class BackupCommands {
     private static int runRestoreNode(
             Arguments arguments, StoreLayout layout, PrintStream out, PrintStream err)
             throws IOException {
-        OptionalLong until = arguments.time("until");
+        OptionalLong until = arguments.plausibleTime("until");
         NodeSettings node = NodeSettings.read(layout.rootDir(), System.getenv(), List.of());
         return new NodeRestore(node, Path.of(arguments.require("from")), out).run(until, err)
                 ? MqStore.SOUND

@@ -392,6 +392,10 @@ class MqStoreTest {
         assertUsage("there is no option '--rat'", "verify", root.toString(), "--rat", "5");
         assertUsage("must be a size", "verify", root.toString(), "--rate", "fast");
         assertUsage("looks like seconds", "dump", root.toString(), "--to", "1798736400");
+        for (String restore : List.of("restore", "restoreNode")) {
+            Run run = onStore(restore, "-f", root.toString(), "-u", "2026");
+            assertTrue(run.err().get(1).contains("no plausible time"), run::toString);
+        }
         assertUsage("is not a time", "dump", root.toString(), "--from", "yesterday");
         assertUsage("at most 1g", "verify", root.toString(), "--queueFileSize", "4g");
         assertUsage("must be auto", "dump", root.toString(), "--body", "hex");

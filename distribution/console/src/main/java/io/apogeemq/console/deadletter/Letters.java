@@ -60,6 +60,7 @@ final class Letters {
         if (ids.size() > MAX_IDS) {
             throw new HttpError(400, call.ui().t("dlq.tooManyIds", MAX_IDS));
         }
+        selection.requirePlausibleTimes(call);
         selection.filter(call, Set.of()); // its mistakes come before those of the cluster
         Lineup brokers = masters(selection.group(), isPartial);
         List<MessageRow> named =

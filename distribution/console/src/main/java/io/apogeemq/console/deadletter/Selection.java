@@ -9,6 +9,7 @@ import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.LetterState;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Conditions on the dead letters of a group. Search, export and redrive read them alike. */
 public record Selection(
@@ -37,6 +38,11 @@ public record Selection(
 
     String topic() {
         return GroupName.deadLetterTopic(group);
+    }
+
+    /** Call before a change. A search takes any number as a time. */
+    void requirePlausibleTimes(Call call) {
+        Stream.of(from, to).filter(it -> !it.isBlank()).forEach(call.ui()::parsePlausibleTime);
     }
 
     /** @param offsetIds none: any */

@@ -156,6 +156,15 @@ public final class Ui {
         return millis.getAsLong();
     }
 
+    /** The same for a time that decides what is skipped, dropped or sent again. */
+    public long parsePlausibleTime(String typed) {
+        long millis = parseTime(typed);
+        if (!TypedTime.isPlausible(typed, millis, System.currentTimeMillis())) {
+            throw new HttpError(400, t("time.implausible", typed));
+        }
+        return millis;
+    }
+
     /** How the times of this request were read, by the typed text. */
     public Map<String, String> understoodTimes() {
         return Collections.unmodifiableMap(understoodTimes);

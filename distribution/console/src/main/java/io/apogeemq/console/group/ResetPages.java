@@ -1,6 +1,7 @@
 package io.apogeemq.console.group;
 
 import io.apogeemq.admin.operation.GroupReset;
+import io.apogeemq.admin.output.TypedTime;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.console.api.Doc;
@@ -119,7 +120,10 @@ public final class ResetPages {
         }
         long millis =
                 switch (query.to()) {
-                    case TIME -> call.ui().parseTime(query.time());
+                    case TIME ->
+                            TypedTime.isPresentTime(query.time())
+                                    ? GroupReset.TO_THE_END
+                                    : call.ui().parsePlausibleTime(query.time());
                     case EARLIEST -> 0;
                     case LATEST -> GroupReset.TO_THE_END;
                 };

@@ -131,6 +131,25 @@ class ActionsTest {
     }
 
     @Test
+    void aChangeTakesOnlyAPlausibleTime() {
+        cluster.createTopic("timed", 1);
+        api.json("/groups", "group=timed");
+        api.json("/topics/timed/messages", "body=unread");
+        String reset = "/groups/timed/reset?topic=timed&to=time&time=";
+
+        for (String number : List.of("2026", "3600", "7798736400000", "202701010800000")) {
+            assertRefused(400, "no plausible time", api.get(reset + number));
+            for (String action : List.of("/dlq/timed/dismiss", "/dlq/timed/redrives")) {
+                assertRefused(400, "no plausible time", api.post(action, "from=" + number));
+                assertRefused(400, "no plausible time", api.post(action, "to=" + number));
+            }
+            api.json("/dlq/timed?from=" + number);
+        }
+        assertEquals(1, api.json(reset + "latest").requireLong("skipped"));
+        assertEquals(0, api.json(reset + "earliest").requireLong("skipped"));
+    }
+
+    @Test
     void anEditHidesQueuesOnlyWithConsentAndRefusesBadInput() {
         cluster.createTopic("shrunk", 4);
         String path = "/topics/shrunk/settings";
