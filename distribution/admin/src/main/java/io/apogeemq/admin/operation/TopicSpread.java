@@ -39,8 +39,8 @@ public final class TopicSpread {
             new HashMap<>(); // by target
     private final Map<String, Map<String, Setting>> settings = new HashMap<>(); // the same
     private final Set<String> silent = new HashSet<>();
+    private final Map<String, List<BrokerData>> holders = new HashMap<>(); // by topic
     private Set<String> routed; // null until many topics are added
-    private int lookups;
 
     /** @param hasNameServers without them no other broker is known */
     public TopicSpread(AdminClient admin, boolean hasNameServers, Consumer<String> notes) {
@@ -51,32 +51,32 @@ public final class TopicSpread {
 
     /** Plans for a topic that this master lacks. Call it before any master is changed. */
     public void add(String target, String topic) {
-        if (TopicName.isRetry(topic) || !isRouted(target, topic)) {
+        if (TopicName.isRetry(topic)) {
             return;
         }
-        for (BrokerData broker :
-                admin.topics()
-                        .findRoute(topic)
-                        .map(TopicRouteData::brokerDatas)
-                        .orElse(List.of())) {
+        for (BrokerData broker : holders.computeIfAbsent(topic, it -> lookUp(target, it))) {
             broker.brokerAddrs().values().stream()
                     .findFirst()
                     .ifPresent(source -> plan(source, target, topic));
         }
     }
 
-    /** False while the NameServers are down, since a broker can still be changed by its address. */
-    private boolean isRouted(String target, String topic) {
-        if (routed == null && ++lookups <= FEW_LOOKUPS) {
-            var route = Asked.of(target, () -> admin.topics().findRoute(topic)).answer();
-            if (route.isPresent()) {
-                return route.get().isPresent();
+    /** None while the NameServers are down, since a broker can still be changed by its address. */
+    private List<BrokerData> lookUp(String target, String topic) {
+        if (routed == null && holders.size() < FEW_LOOKUPS) {
+            var found = Asked.of(target, () -> inRoute(topic)).answer();
+            if (found.isPresent()) {
+                return found.get();
             }
             routed = Set.of();
         } else if (routed == null) {
             routed = Asked.<Set<String>>of(target, admin.topics()::names).answer().orElse(Set.of());
         }
-        return routed.contains(topic);
+        return routed.contains(topic) ? inRoute(topic) : List.of();
+    }
+
+    private List<BrokerData> inRoute(String topic) {
+        return admin.topics().findRoute(topic).map(TopicRouteData::brokerDatas).orElse(List.of());
     }
 
     private void plan(String source, String target, String topic) {
