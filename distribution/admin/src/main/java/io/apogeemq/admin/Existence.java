@@ -5,7 +5,7 @@ import io.apogeemq.remoting.json.JsonOut;
 import java.util.function.Predicate;
 
 /**
- * Whether there was anything to delete. Servers confirm a deletion either way, and scripts rely on
+ * Whether there was anything to delete or update. Servers confirm a deletion either way, and scripts rely on
  * that, so a command asks first and only warns.
  */
 public enum Existence {
@@ -27,6 +27,12 @@ public enum Existence {
         if (this != UNKNOWN) {
             json.member("existed", this == PRESENT);
         }
+    }
+
+    /** An update creates what it does not find, and RocketMQ's text for both is the same. */
+    public static void noteCreated(Invocation call, String kind, String name) {
+        String place = call.arguments().text("brokerAddr").map(it -> " on " + it).orElse("");
+        call.warn("note: %s '%s' is new%s, and was created".formatted(kind, name, place));
     }
 
     /** @param what follows the words "there was no" */

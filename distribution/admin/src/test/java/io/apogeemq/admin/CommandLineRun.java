@@ -83,9 +83,12 @@ public record CommandLineRun(int exitCode, String out, String err) {
         return out.lines().toList();
     }
 
-    /** Without those that only say how a time was read. */
+    /** Without those that only say how a time was read, or that a name is new. */
     List<String> errLines() {
-        return err.lines().filter(it -> !it.matches("--\\w+ '.*' is read as .*")).toList();
+        return err.lines()
+                .filter(it -> !it.matches("--\\w+ '.*' is read as .*"))
+                .filter(it -> !it.matches("note: .* is new.*, and was created"))
+                .toList();
     }
 
     private static PrintStream stream(ByteArrayOutputStream bytes) {

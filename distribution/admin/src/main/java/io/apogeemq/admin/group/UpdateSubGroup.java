@@ -2,6 +2,7 @@ package io.apogeemq.admin.group;
 
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Existence;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
@@ -72,6 +73,9 @@ public final class UpdateSubGroup {
                     call.admin().groups().update(address, request.apply(address));
                     call.line("create subscription group to " + address + " success.");
                 });
+        if (present.isEmpty() && !targets.done().isEmpty()) {
+            Existence.noteCreated(call, "group", fresh.groupName());
+        }
         SubscriptionGroupConfig config = request.apply(targets.addresses().get(0));
         targets.finish(
                 call,

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.metadata;
 
 import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Existence;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
@@ -73,19 +74,25 @@ public final class UpdateLists {
             topics.put(address, new TreeMap<>());
             groups.put(address, new TreeMap<>());
         }
-        wanted.topics()
-                .forEach(
-                        (name, topic) ->
-                                update(topic, file.row(name))
-                                        .plan(call, targets.addresses(), spread)
-                                        .forEach(
-                                                (address, sent) ->
-                                                        topics.get(address).put(name, sent)));
+        Map<String, String> newKinds = new TreeMap<>(); // by name
+        for (var topic : wanted.topics().entrySet()) {
+            String name = topic.getKey();
+            var requests =
+                    update(topic.getValue(), file.row(name))
+                            .plan(call, targets.addresses(), spread);
+            requests.byAddress().forEach((address, sent) -> topics.get(address).put(name, sent));
+            if (requests.isNew()) {
+                newKinds.put(name, "topic");
+            }
+        }
         wanted.groups()
                 .forEach(
                         (name, group) -> {
                             var present =
                                     GroupEdit.present(call.admin(), targets.addresses(), name);
+                            if (present.isEmpty()) {
+                                newKinds.put(name, "group");
+                            }
                             groups.forEach(
                                     (address, sent) ->
                                             sent.put(
@@ -117,6 +124,9 @@ public final class UpdateLists {
                     }
                     call.line("submit batch of " + noun + " config to " + address + " success.");
                 });
+        if (!targets.done().isEmpty()) {
+            newKinds.forEach((name, kind) -> Existence.noteCreated(call, kind, name));
+        }
         targets.finish(
                 call,
                 json ->

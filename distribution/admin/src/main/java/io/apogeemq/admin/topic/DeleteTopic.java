@@ -20,7 +20,8 @@ public final class DeleteTopic {
                 .purpose("delete a topic and its messages")
                 .required("t", "topic", "name of the topic")
                 .required("c", "clusterName", "its cluster")
-                .examples("-c DefaultCluster -t orders")
+                .flag(null, "dryRun", "only show what it stores, and what each group has not read")
+                .examples("-c DefaultCluster -t orders --dryRun", "-c DefaultCluster -t orders")
                 .runs(DeleteTopic::run);
     }
 
@@ -29,6 +30,16 @@ public final class DeleteTopic {
         String clusterName = call.arguments().require("clusterName");
         String deleted = "delete topic [" + topic + "] from cluster [" + clusterName + "] success.";
         Targets change = Targets.ofCluster(call, clusterName);
+        String missing =
+                "topic '%s' in cluster '%s'; 'mqadmin topicList' lists the names"
+                        .formatted(topic, clusterName);
+        if (call.arguments().has("dryRun")) {
+            var preview = new DeletionPreview(call.admin(), change.addresses(), topic);
+            call.answerMembers(
+                    json -> preview.write(json.member("clusterName", clusterName)), preview::print);
+            preview.existence().warnIfAbsent(call, missing);
+            return;
+        }
         Existence before =
                 Existence.on(
                         change, it -> call.admin().cluster().contents(it).topic(topic).isPresent());
@@ -41,9 +52,6 @@ public final class DeleteTopic {
                                         .member("clusterName", clusterName)
                                         .member("topic", topic)),
                 out -> out.println("delete topic [" + topic + "] from NameServer success."));
-        before.warnIfAbsent(
-                call,
-                "topic '%s' in cluster '%s'; 'mqadmin topicList' lists the names"
-                        .formatted(topic, clusterName));
+        before.warnIfAbsent(call, missing);
     }
 }

@@ -35,15 +35,21 @@ public record TopicUpdate(
         UnaryOperator<TopicConfig> edit,
         Map<String, String> attributes,
         boolean maySpread) {
-    /** What to send to each of these masters, with changes for attributes. It changes nothing itself. */
-    public Map<String, TopicConfig> plan(
-            Invocation call, List<String> addresses, TopicSpread spread) {
+    /**
+     * What to send to each master, with changes for attributes.
+     *
+     * @param isNew whether none of them has the topic
+     */
+    public record Requests(Map<String, TopicConfig> byAddress, boolean isNew) {}
+
+    /** It changes nothing itself. */
+    public Requests plan(Invocation call, List<String> addresses, TopicSpread spread) {
         Map<String, TopicConfig> present = present(call.admin(), addresses);
         Map<String, TopicConfig> plan = configs(call, addresses, present);
         plan.keySet().stream()
                 .filter(it -> !present.containsKey(it))
                 .forEach(it -> spread.add(it, fresh.topicName()));
-        return plan;
+        return new Requests(plan, present.isEmpty());
     }
 
     private Map<String, TopicConfig> configs(

@@ -3,6 +3,7 @@ package io.apogeemq.admin.topic;
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Existence;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
@@ -66,7 +67,8 @@ public final class UpdateTopic {
         }
         Targets targets = Targets.of(call);
         var spread = new TopicSpread(call.admin(), call.hasNameServers(), call::warn);
-        Map<String, TopicConfig> plan = update.plan(call, targets.addresses(), spread);
+        TopicUpdate.Requests requests = update.plan(call, targets.addresses(), spread);
+        Map<String, TopicConfig> plan = requests.byAddress();
         TopicConfig first = plan.values().iterator().next();
         // Producers take the queues from the order configuration, so it follows their number.
         boolean hasOrder =
@@ -88,6 +90,9 @@ public final class UpdateTopic {
                                     drops);
                     call.line("create topic to " + address + " success.");
                 });
+        if (requests.isNew() && !targets.done().isEmpty()) {
+            Existence.noteCreated(call, "topic", topic);
+        }
         String order =
                 hasOrder && !targets.done().isEmpty() ? fixOrder(call, topic, plan, targets) : "";
         TopicConfig shown = first.withAttributes(Map.of());
