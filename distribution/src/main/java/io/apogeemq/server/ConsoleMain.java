@@ -1,5 +1,7 @@
 package io.apogeemq.server;
 
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.ClusterConflict;
 import io.apogeemq.admin.Context;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.client.error.ClientConfigException;
@@ -80,6 +82,8 @@ public final class ConsoleMain implements ServerProgram {
     private static Map<String, String> withContext(Start start) throws ParseException {
         Optional<String> option = Optional.ofNullable(start.line().getOptionValue(Context.OPTION));
         try {
+            ClusterConflict.find(new Arguments(start.line()), start.environment())
+                    .ifPresent(it -> start.warnings().add(it.warning()));
             return Context.find(option, start.environment())
                     .map(it -> it.over(start.environment()))
                     .orElse(start.environment());

@@ -16,10 +16,12 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.commons.cli.DefaultParser;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +61,27 @@ class ConsoleStartTest {
             assertEquals(ServerMain.PORT_TAKEN, run("-n", "127.0.0.1:" + port, "--port", port));
             assertTrue(printed.toString(StandardCharsets.UTF_8).contains("set --port"));
         }
+    }
+
+    @Test
+    void saysWhichOfTwoClustersItShows() throws Exception {
+        String shown = "127.0.0.1:" + TestPorts.next();
+        Files.writeString(home.resolve("context.conf"), "namesrvAddr=" + shown);
+        var shell =
+                Map.of(
+                        "APOGEE_CONTEXT",
+                        home.toString(),
+                        "NAMESRV_ADDR",
+                        "127.0.0.1:" + TestPorts.next());
+        var program = new ConsoleMain();
+        var line = new DefaultParser().parse(program.options(), new String[] {"--port", "0"});
+        var warnings = new StartWarnings();
+
+        try (var parts = new Parts()) {
+            program.run(new ServerProgram.Start(line, home, shell, parts, warnings));
+        }
+
+        assertTrue(warnings.lines().toString().contains("using " + shown));
     }
 
     @Test

@@ -200,7 +200,7 @@ public final class MqAdmin {
                 OptionTexts.value(
                         "n",
                         "namesrvAddr",
-                        "name servers, host:port;host:port (default: environment "
+                        "name servers, host:port;host:port (default: context, environment "
                                 + Destination.NAME_SERVERS
                                 + ")"));
         options.addOption(
@@ -220,8 +220,13 @@ public final class MqAdmin {
         Function<String, Optional<String>> whyMissing =
                 word -> NotOffered.option(command.name(), word);
         Arguments given = CommandLines.readPartly(options, words, whyMissing);
-        Destination destination =
-                Destination.of(given, command.isOffline() ? Map.of() : environment);
+        Map<String, String> variables = command.isOffline() ? Map.of() : environment;
+        Destination destination = Destination.of(given, variables);
+        Optional<ClusterConflict> conflict = ClusterConflict.find(given, variables);
+        if (conflict.isPresent() && DestructiveCommands.include(command, given)) {
+            throw conflict.get().refusal();
+        }
+        conflict.ifPresent(it -> complain("warning: " + it.warning()));
         List<String> completed =
                 new ArrayList<>(
                         CommandLines.defaults(
