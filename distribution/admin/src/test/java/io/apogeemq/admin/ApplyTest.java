@@ -80,6 +80,48 @@ class ApplyTest {
     }
 
     @Test
+    void namesWhatTheClusterHasBeyondTheFile() throws IOException {
+        try (var broker = new GuardedBroker(folder.resolve("a"))) {
+            Files.writeString(folder.resolve("secret"), "hush-shop");
+            String whole =
+                    apply(
+                            """
+                            topics:
+                              orders: {queues: 3, quota.messagesPerSecond: 50, retention: 2h}
+                              plain: {queue.type: SimpleCQ, perm: 6}
+                            groups:
+                              billing: {retryMaxTimes: 5, quota.bytesPerSecond: 1MiB, consumeModes: {orders: POP, plain: PULL}}
+                            users:
+                              shop: {passwordFile: secret, type: Super, enabled: false}
+                            """);
+            broker.done(whole);
+            assertEquals("nothing to change", broker.done(whole).strip());
+            broker.done("pauseGroup -g billing -t plain");
+
+            String less =
+                    apply(
+                            "{topics: {orders: {retention: 2h}, plain: }, groups: {billing: }, users: {shop: }}");
+
+            assertEquals(
+                    """
+                    topic 'orders' keeps what the file lacks: queues: 3, quota.messagesPerSecond: 50
+                    group 'billing' keeps what the file lacks: consume mode in 'orders': POP 0, pause in 'plain', quota.bytesPerSecond: 1MiB, retryMaxTimes: 5
+                    user 'shop' keeps what the file lacks: enabled: false, type: Super
+                    add those values to the file, or change them; 'mqadmin updateTopic' and 'mqadmin updateSubGroup' remove a quota or another attribute with --attributes -NAME
+                    nothing to change; differences that stay: 3
+                    """,
+                    broker.done(less));
+            assertTrue(
+                    broker.done(less + " --output json").contains("quota.messagesPerSecond: 50"));
+            broker.done(
+                    "updateTopic -c DefaultCluster -t orders --attributes -quota.messagesPerSecond");
+            broker.done(
+                    "updateSubGroup -c DefaultCluster -g billing --attributes -quota.bytesPerSecond");
+            assertFalse(broker.done(less).contains("PerSecond"));
+        }
+    }
+
+    @Test
     void givesAnUnusedTopicItsConsumeModesOnAFurtherSet() throws IOException {
         cluster.done(
                 apply(

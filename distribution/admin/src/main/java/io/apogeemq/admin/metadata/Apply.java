@@ -223,6 +223,7 @@ public final class Apply {
             Targets targets,
             boolean isDryRun) {
         plan.notes().forEach(call::warn);
+        List<String> kept = plan.undeclaredValues();
         targets.finish(
                 call,
                 json ->
@@ -236,7 +237,8 @@ public final class Apply {
                                             undeclared.forEach(
                                                     it -> lists.strings(it.kind(), it.names()));
                                             lists.endObject();
-                                        }),
+                                        })
+                                .strings("undeclaredValues", kept),
                 out -> ChangeTable.print(out, made, plan.addresses()));
         if (plan.hasSeveralSets() && made.stream().anyMatch(it -> !it.kind().equals("setting"))) {
             call.line("queues and quotas count on each replica set");
@@ -244,12 +246,16 @@ public final class Apply {
         undeclared.stream()
                 .filter(it -> !it.names().isEmpty())
                 .forEach(it -> call.line(it.sentence()));
+        kept.forEach(call::line);
+        if (!kept.isEmpty()) {
+            call.line(
+                    "add those values to the file, or change them; 'mqadmin updateTopic' and 'mqadmin updateSubGroup' remove a quota or another attribute with --attributes -NAME");
+        }
+        int staying = plan.notes().size() + kept.size();
         String result = isDryRun ? "dry run, nothing was changed" : "applied";
         call.line(
                 (made.isEmpty() ? "nothing to change" : result + "; changes: " + made.size())
-                        + (plan.notes().isEmpty()
-                                ? ""
-                                : "; differences that stay: " + plan.notes().size()));
+                        + (staying == 0 ? "" : "; differences that stay: " + staying));
         if (!plan.isComplete()) {
             throw new CommandFailed(
                     "the cluster still differs from the file; follow the notes above, or change the file");

@@ -92,6 +92,7 @@ public final class ApplyFile {
             ApplyPlan plan =
                     plan(admin, List.of(ReplicaSet.of(admin, name, address, List.of())), "");
             plan.notes().forEach(warnings);
+            plan.undeclaredValues().forEach(warnings);
             plan.fixOrders();
             plan.applyTo(address, warnings);
             return plan.changes().size();

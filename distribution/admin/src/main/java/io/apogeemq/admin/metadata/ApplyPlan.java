@@ -37,6 +37,7 @@ final class ApplyPlan {
     private final String signer;
     private final ImportPlan tables;
     private final TopicSpread spread;
+    private final UndeclaredValues kept;
     private final Map<String, UserPlan> users = new LinkedHashMap<>(); // by address
     private final Map<String, SettingsPlan> settings = new LinkedHashMap<>(); // by set
 
@@ -65,8 +66,9 @@ final class ApplyPlan {
         file.modes().forEach(tables::plan);
         tables.letSettingsFollowTopics(file.modes());
         spread = tables.letGroupsFollowTopics(admin, sets.size() > 1);
+        kept = new UndeclaredValues(file, sets);
         for (ReplicaSet set : sets) {
-            var plan = new UserPlan(admin.users(), set.address(), file.users(), signer);
+            var plan = new UserPlan(admin.users(), set.address(), file.users(), signer, kept);
             plan.notes().forEach(tables::note);
             users.put(set.address(), plan);
         }
@@ -106,6 +108,11 @@ final class ApplyPlan {
     /** Where the cluster will differ from the file. */
     List<String> notes() {
         return tables.notes();
+    }
+
+    /** What the declared topics, groups and users have beyond the file. */
+    List<String> undeclaredValues() {
+        return kept.sentences();
     }
 
     /** Whether the cluster gets all that the file spells out. */

@@ -36,7 +36,12 @@ final class UserPlan {
     private int stepsOfOthers; // those before the signer's
 
     /** @param signer comes last, since its new password ends the one that this run signs with */
-    UserPlan(Users users, String address, List<DeclaredUser> declared, String signer) {
+    UserPlan(
+            Users users,
+            String address,
+            List<DeclaredUser> declared,
+            String signer,
+            UndeclaredValues kept) {
         this.users = users;
         this.address = address;
         if (declared.isEmpty()) {
@@ -63,6 +68,9 @@ final class UserPlan {
             }
             if (present.containsKey(edit.name())) {
                 update(user, present.get(edit.name()), rulesOf.apply(edit.name()));
+                if (!edit.name().equals(signer)) { // who can only be an enabled super user
+                    kept.addUser(edit, present.get(edit.name()));
+                }
             } else {
                 create(user);
             }
