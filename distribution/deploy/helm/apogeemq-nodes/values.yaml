@@ -110,7 +110,7 @@ apply:
     requests: {cpu: 100m, memory: 512Mi}
     limits: {memory: 512Mi}
 
-# The Job that refuses an upgrade or a rollback if the cluster is not whole, or would lose a node.
+# The Job that refuses an upgrade or a rollback if its values are wrong, or if it could interrupt the cluster.
 check:
   # false is for tools that have no --no-hooks.
   enabled: true

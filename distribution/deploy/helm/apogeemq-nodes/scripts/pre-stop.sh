@@ -17,8 +17,8 @@ is_in_sync_nowhere() {
     ! echo "$sets" | grep '^InSyncReplica' | grep -qF "'$APOGEE_NODE_NAME:"
 }
 
-# Without data, the pod still waits to join.
-[ -d /var/lib/apogeemq/data ] || exit 0
+# Without these files, the pod still waits to join, or its cluster has never begun.
+[ -e /var/lib/apogeemq/joined ] || [ -e /var/lib/apogeemq/plan ] || exit 0
 
 until service_is_gone || mqadmin checkNodes --stop "$APOGEE_NODE_NAME" --wait 10 || is_in_sync_nowhere; do
     sleep 1

@@ -78,3 +78,11 @@ tlsClientTrustCertPath=tls/ca.pem
 {{- define "apogeemq.surplusClaim" -}}
 {{ lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "state-%s-%d" .Release.Name (int .Values.replicas)) | dig "metadata" "name" "" }}
 {{- end }}
+
+{{/* The end of a refusal to change what the first install has fixed. It is empty while a pod is ready. */}}
+{{- define "apogeemq.startOver" -}}
+{{- if not (lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name | dig "status" "readyReplicas" 0) }}
+Only if this cluster has never run, delete its pods and ALL ITS DATA, and try again:
+  kubectl delete statefulset,pvc -n {{ .Release.Namespace }} -l app.kubernetes.io/name=apogeemq,app.kubernetes.io/instance={{ .Release.Name }},app.kubernetes.io/component=node
+{{- end }}
+{{- end }}

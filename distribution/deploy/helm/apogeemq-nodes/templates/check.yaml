@@ -1,39 +1,46 @@
 {{- if .Values.check.enabled }}
-{{- $pod := dict "root" . "name" "check" "values" .Values.check }}
+{{- $labels := include "apogeemq.labels" (list . "check") }}
+{{- $files := (include "apogeemq.declarations" . | fromJson).files }}
+{{- with (.Values.apply).file }}{{ $_ := set $files "apply.yaml" . }}{{ end }}
+{{- $_ := set $files "node.conf" (include "apogeemq.nodeConf" . | replace "\r" "" | println) }}
+{{- $_ := set $files "context.conf" (include "apogeemq.context" (list . 3) | replace "\r" "" | println) }}
+{{- range list "check.sh" "check-values.sh" "check-cluster.sh" }}{{ $_ := set $files . (include "apogeemq.script" (list $ .)) }}{{ end }}
+# Tells the next check whether its change restarts the pods.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}-deployed
+  labels: {{- $labels | nindent 4 }}
+data:
+  pods-checksum: {{ include "apogeemq.podsChecksum" . | quote }}
+---
+# The other ConfigMaps get the new values only after the check.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ .Release.Name }}-check
+  labels: {{- $labels | nindent 4 }}
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-weight: "-1"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+data: {{- toYaml $files | nindent 2 }}
+
+{{- $jobs := dict "upgrade" "check" }}
+{{- if include "apogeemq.seesCluster" . }}{{ $_ := set $jobs "rollback" "check-back" }}{{ end }}
+{{- range $change, $name := $jobs }}
+---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ .Release.Name }}-check
-  labels: {{- include "apogeemq.labels" (list . "check") | nindent 4 }}
+  name: {{ include "apogeemq.jobName" (list $ $name) }}
+  labels: {{- $labels | nindent 4 }}
   annotations:
-    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook: pre-{{ $change }}
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
 spec:
-  backoffLimit: 0
-  # Also ends a pod that can't start, as for a missing Secret.
-  activeDeadlineSeconds: {{ add .Values.check.waitSeconds 600 }}
-  template:
-    metadata: {{- include "apogeemq.podMetadata" $pod | nindent 6 }}
-    spec:
-      restartPolicy: Never
-      {{- include "apogeemq.podSpec" $pod | nindent 6 }}
-        - {name: state, emptyDir: {}}
-      containers:
-        - name: check
-          # The new ConfigMap does not exist yet. Kubernetes reads $$ as $.
-          command:
-            - sh
-            - -c
-            - | {{- include "apogeemq.script" (list . "check.sh") | replace "$" "$$" | nindent 14 }}
-          env:
-            - {name: RELEASE, value: {{ quote .Release.Name }}}
-            - {name: NAMESPACE, value: {{ quote .Release.Namespace }}}
-            - {name: REPLICAS, value: {{ quote .Values.replicas }}}
-            - {name: SURPLUS_CLAIM, value: {{ include "apogeemq.surplusClaim" . | quote }}}
-            - {name: WAIT_SECONDS, value: {{ int .Values.check.waitSeconds | quote }}}
-            - {name: ALL_PODS, value: {{ include "apogeemq.addresses" (list . .Values.replicas 9876) | quote }}}
-            - {name: CONTEXT, value: {{ include "apogeemq.context" (list . 3) | quote }}}
-            {{- include "apogeemq.env" $pod | nindent 12 }}
-          {{- include "apogeemq.container" $pod | nindent 10 }}
+  {{- include "apogeemq.jobExpiry" $ | nindent 2 }}
+  {{- include "apogeemq.checkSpec" (list $ $change) | nindent 2 }}
+{{- end }}
 {{- end }}

@@ -12,21 +12,28 @@ metadata:
   annotations:
     helm.sh/hook: pre-install,pre-upgrade
     helm.sh/hook-weight: "-1"
-    # Argo CD renders without lookup, so each sync would replace it.
-    argocd.argoproj.io/hook: Skip
+    {{- include "apogeemq.keptByArgo" . | nindent 4 }}
 data:
   {{- range $key, $text := index . 2 }}
   {{ $key }}: {{ b64enc $text | quote }}
   {{- end }}
 {{- end }}
 
+{{- /* Argo CD renders none of these Secrets, but may take them for its own by their labels. */}}
+{{- define "apogeemq.keptByArgo" -}}
+argocd.argoproj.io/hook: Skip
+argocd.argoproj.io/sync-options: Prune=false,Delete=false
+argocd.argoproj.io/compare-options: IgnoreExtraneous
+{{- end }}
+
 {{- $namespace := .Release.Namespace }}
+{{- if include "apogeemq.seesCluster" . }}
 {{- $name := include "apogeemq.secret" . }}
 {{- if not (or .Values.existingSecret (lookup "v1" "Secret" $namespace $name)) }}
 {{- range $i := until 3 }}
 {{- $claim := printf "state-%s-%d" $.Release.Name $i }}
 {{- if lookup "v1" "PersistentVolumeClaim" $namespace $claim }}
-{{- fail (printf "Secret '%s' is missing, and the data in claim '%s' needs its keys: restore it, or set existingSecret. For an empty cluster, delete all claims" $name $claim) }}
+{{- fail (printf "Secret '%s' is missing, and the data in claim '%s' needs its keys: restore it, or set existingSecret.%s" $name $claim (include "apogeemq.startOver" $)) }}
 {{- end }}
 {{- end }}
 {{- $password := randAlphaNum 40 }}
@@ -54,7 +61,7 @@ data:
 {{- $ca = buildCustomCert (get .data "ca.crt") (get .data "ca.key") }}
 {{- else }}
 {{- if lookup "apps/v1" "StatefulSet" $namespace .Release.Name }}
-{{- fail (printf "Secret '%s' is missing, and no client would trust a new authority: restore it, or set tls.secret" $caName) }}
+{{- fail (printf "Secret '%s' is missing, and no client would trust a new authority: restore it, or set tls.secret.%s" $caName (include "apogeemq.startOver" .)) }}
 {{- end }}
 {{- $ca = genCA (print "ApogeeMQ CA " (randAlphaNum 8)) 7300 }}
 {{- include "apogeemq.generatedSecret" (list . $caName (dict "ca.crt" $ca.Cert "ca.key" $ca.Key)) }}
@@ -88,6 +95,12 @@ metadata:
   labels: {{- include "apogeemq.labels" (list . "node") | nindent 4 }}
   annotations:
     checksum/names: {{ quote $checksum }}
-    argocd.argoproj.io/hook: Skip
+    {{- include "apogeemq.keptByArgo" . | nindent 4 }}
 data: {{ toJson $data }}
+{{- end }}
+
+{{- else if or (not .Values.existingSecret) (not .Values.tls.secret) (include "apogeemq.userSecrets" .) }}
+# Without access to the cluster, the chart generates no Secret, since that could replace a key. The pods wait for theirs.
+# This command makes those that are missing. Repeat it when you add a user or a host name:
+#   helm template {{ .Release.Name }} CHART -f VALUES -n {{ $namespace }} --dry-run=server --is-upgrade -s templates/secrets.yaml | kubectl apply --server-side -n {{ $namespace }} -f -
 {{- end }}

@@ -48,14 +48,7 @@
 {{- end }}
 {{- end }}
 
-{{- with and .Release.IsInstall (include "apogeemq.surplusClaim" .) }}
-{{- fail (printf "the claim %s is left from a larger cluster: raise replicas to its size, or delete the claim if you have removed that node" .) }}
-{{- end }}
-
 {{- $noted := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name | dig "metadata" "annotations" dict }}
 {{- with get $noted "apogeemq/cluster-domain" }}
-{{- if ne . $.Values.clusterDomain }}{{ fail (printf "clusterDomain is part of the nodes' names: keep '%s'" .) }}{{ end }}
-{{- end }}
-{{- with get $noted "apogeemq/storage" }}
-{{- if ne . (toJson $.Values.storage) }}{{ fail (printf "Kubernetes can't change the storage of a StatefulSet: keep %s, or enlarge the claims as docs/reference/charts.md says" .) }}{{ end }}
+{{- if ne . $.Values.clusterDomain }}{{ fail (printf "clusterDomain is part of the nodes' names: keep '%s'.%s" . (include "apogeemq.startOver" $)) }}{{ end }}
 {{- end }}

@@ -96,6 +96,20 @@ metadata:
 {{- end }}
 {{- end }}
 
+{{/* Empty under helm template and Argo CD, where lookup finds nothing. A cluster answers with a list, even an empty one. */}}
+{{- define "apogeemq.seesCluster" }}{{ if lookup "apps/v1" "StatefulSet" .Release.Namespace "" }}true{{ end }}{{ end }}
+
+{{/* From (list ROOT NAME). Helm replaces a hook, but kubectl apply can't change a Job, so there each change brings a new one. */}}
+{{- define "apogeemq.jobName" -}}
+{{- $root := index . 0 -}}
+{{- $name := print $root.Release.Name "-" (index . 1) -}}
+{{- if include "apogeemq.seesCluster" $root }}{{ $name }}{{ else -}}
+{{ trunc 56 $name }}-{{ list $root.Chart.Version $root.Values (include "apogeemq.securityContext" $root) | toJson | sha256sum | trunc 6 }}
+{{- end -}}
+{{- end }}
+
+{{- define "apogeemq.jobExpiry" }}{{ if not (include "apogeemq.seesCluster" .) }}ttlSecondsAfterFinished: 600{{ end }}{{ end }}
+
 {{/*
 The Job that runs mqadmin apply, if there is anything to apply. Takes a dict:
   root     the chart's context
@@ -125,7 +139,7 @@ data: {{ toJson $files }}
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ $name }}
+  name: {{ include "apogeemq.jobName" (list .root "apply") }}
   labels: {{- $labels | nindent 4 }}
   annotations:
     # Helm waits for the Job and fails with it. The Job stays until the next one, for its log.
@@ -134,6 +148,9 @@ metadata:
 spec:
   # The same upgrade may restart a master.
   backoffLimit: 2
+  # Ends a pod that can't start, as for a misspelt image.
+  activeDeadlineSeconds: 3600
+  {{- include "apogeemq.jobExpiry" .root | nindent 2 }}
   template:
     metadata: {{- include "apogeemq.podMetadata" $pod | nindent 6 }}
     spec:

@@ -297,9 +297,10 @@ class HelmChartIT {
     }
 
     private static Node find(List<Node> objects, String kind, String group) {
+        String name = "mq-" + group + (kind.equals("Job") ? "-[0-9a-f]{6}" : "");
         return objects.stream()
                 .filter(object -> object.text("kind").equals(kind))
-                .filter(object -> object.text("metadata", "name").equals("mq-" + group))
+                .filter(object -> object.text("metadata", "name").matches(name))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no " + kind + " for " + group));
     }

@@ -68,8 +68,10 @@ final class Kubelet implements AutoCloseable {
             String uid = pod.text("metadata", "uid");
             String name = pod.text("metadata", "name");
             boolean isDeleted = pod.at("metadata").has("deletionTimestamp");
-            if (!reported.containsKey(uid) && !isDeleted && !held.contains(name)) {
-                var sandbox = new PodSandbox(stage, new PodInputs(api, pod));
+            var inputs = new PodInputs(api, pod);
+            boolean canStart = !held.contains(name) && inputs.imageTag().isPresent();
+            if (!reported.containsKey(uid) && !isDeleted && canStart) {
+                var sandbox = new PodSandbox(stage, inputs);
                 sandbox.start(proxy.newHost());
                 running.put(uid, sandbox);
                 history.add(sandbox);

@@ -117,6 +117,18 @@ class KubernetesIT {
     }
 
     @Test
+    void aNewInstallTakesNoClaimOfAMisspeltClass() {
+        String install = "helm install mq ./nodes -n class --set=image=apogeemq:1";
+        cluster.run(install + ",storage.className=fsat --create-namespace");
+        cluster.run("kubectl get -n class secret mq-secrets");
+        Deadline.await(() -> cluster.list("class", "pvc").size() == 3, () -> "not three claims");
+        cluster.run("helm uninstall mq -n class");
+
+        assertRefused(
+                install, "kubectl delete -n class pvc/state-mq-0 pvc/state-mq-1 pvc/state-mq-2");
+    }
+
+    @Test
     void aReleaseOfNodesKeepsWhatItsDataDependsOn() {
         String upgrade = "helm upgrade mq ./nodes -n nodes --no-hooks --set=image=apogeemq:2";
         String secrets =

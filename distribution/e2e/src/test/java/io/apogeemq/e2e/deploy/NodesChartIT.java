@@ -8,7 +8,10 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import java.nio.file.Files;
+import java.util.Collections;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +100,24 @@ class NodesChartIT {
         assertEquals("false", pod.text("automountServiceAccountToken"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"apogeemq", NODES})
+    void withoutAClusterItRendersNoSecretAndChangesNoJob(String chart) {
+        List<Node> first = render(chart, "apply.file=topics:", "v1");
+        List<Node> next = render(chart, "apply.file=topics:,image=apogeemq:2", "v1");
+
+        assertEquals(List.of(), namesOf("Secret", first));
+        assertEquals(first, render(chart, "apply.file=topics:", "v1"));
+        assertTrue(Collections.disjoint(namesOf("Job", first), namesOf("Job", next)));
+    }
+
+    private static List<String> namesOf(String kind, List<Node> objects) {
+        return objects.stream()
+                .filter(it -> it.text("kind").equals(kind))
+                .map(it -> it.text("metadata", "name"))
+                .toList();
+    }
+
     @Test
     void withOwnSecretsItGeneratesNothing() {
         String values =
@@ -121,9 +142,10 @@ class NodesChartIT {
 
         assertEquals(
                 3,
-                objects.stream()
-                        .map(it -> it.text("metadata", "name"))
-                        .filter(it -> it.matches("mq-user-[-a-z0-9]+"))
+                Pattern.compile("name=mq-user-[-a-z0-9]+[,}]")
+                        .matcher(pods(objects).toString())
+                        .results()
+                        .map(MatchResult::group)
                         .distinct()
                         .count());
     }

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The life of a release of the chart apogeemq-nodes, with real controllers and nodes, under Apache's client. */
 @Nightly
@@ -120,6 +121,66 @@ class NodesOnKubernetesIT {
         kubelet.release();
         awaitWhole(5);
         assertContains(mqadmin("printMsg -t kept"), "before-the-loss");
+    }
+
+    @Test
+    void correctingTheValuesMendsAMistake() throws IOException, GeneralSecurityException {
+        startKubernetes("laptop");
+        run(
+                "kubectl patch node laptop --subresource=status -p {\"status\":{\"allocatable\":{\"cpu\":1,\"memory\":\"4Gi\"}}}");
+        var user = new ChartMistakes(this, cluster, kubelet);
+
+        user.installWithAWrongStorageClass();
+        user.askForThreeMachines();
+        user.installAMisspeltImage();
+        mqadmin("sendMessage -t orders -p before-the-slips");
+        user.upgradeWithWrongValues();
+        user.rollBackASettingThatSkippedTheCheck();
+        user.correctResourcesThatNoMachineHas();
+        assertContains(mqadmin("printMsg -t orders"), "before-the-slips");
+        user.upgradeWhileTheFirstPodIsDown();
+    }
+
+    @Test
+    void kubectlApplyReplacesNoKey() throws IOException, GeneralSecurityException {
+        startKubernetes("a1", "b1", "c1");
+        var release = new RenderedRelease(this, cluster, stage);
+        release.bringASecret();
+        release.makeSecrets();
+        String secrets = release.secrets();
+        release.apply("image=apogeemq:1");
+
+        release.makeSecrets();
+        release.apply("updateStrategy=OnDelete,image=apogeemq:2,topics.invoices.queues=1");
+
+        assertEquals(secrets, release.secrets());
+        assertContains(mqadmin("topicList"), "invoices");
+    }
+
+    /** The values still name the old image, so the new scripts must get by with its commands. */
+    @Test
+    @EnabledIfSystemProperty(named = "upgrade.from", matches = ".+")
+    void theLastReleaseUpgradesWithItsValues() throws IOException, GeneralSecurityException {
+        startKubernetes("a1", "b1", "c1");
+        Files.createDirectories(stage.folder().resolve("images/old"));
+        stage.run(
+                "tar",
+                "-xf",
+                System.getProperty("upgrade.from"),
+                "-Cimages/old",
+                "--strip-components=1");
+        run(
+                INSTALL.replace("./chart", "images/old/deploy/helm/apogeemq-nodes")
+                        + " --set=image=apogeemq:old");
+        awaitWhole(3);
+        mqadmin("sendMessage -t orders -p before-the-upgrade");
+        List<Node> secrets = secrets();
+
+        run(UPGRADE.strip());
+
+        awaitWhole(3);
+        assertEquals(secrets, secrets());
+        assertContains(mqadmin("printMsg -t orders"), "before-the-upgrade");
     }
 
     private void awaitWaitingForLaterPods() {
@@ -333,7 +394,7 @@ class NodesOnKubernetesIT {
         traffic.step(name);
     }
 
-    private void awaitWhole(int pods) {
+    void awaitWhole(int pods) {
         kubelet.runUntil(
                 () ->
                         kubelet.running().size() == pods
@@ -343,16 +404,16 @@ class NodesOnKubernetesIT {
         mqadmin("checkNodes --wait 400");
     }
 
-    private String refusalOf(String command) {
+    String refusalOf(String command) {
         assertContains(finish(cluster.begin(command + " -n shop"), 1), "mq-check");
         return kubelet.latest("mq-check").log();
     }
 
-    private String run(String command) {
+    String run(String command) {
         return finish(cluster.begin(command + " -n shop"), 0);
     }
 
-    private String mqadmin(String arguments) {
+    String mqadmin(String arguments) {
         return exec("kubectl exec -n shop mq-0 -- mqadmin " + arguments);
     }
 
@@ -373,7 +434,7 @@ class NodesOnKubernetesIT {
         }
     }
 
-    private String finish(OsProcess process, int exitCode) {
+    String finish(OsProcess process, int exitCode) {
         assertEquals(exitCode, exitCodeOf(process), process::toString);
         return PodSandbox.textOf(process);
     }
@@ -393,7 +454,7 @@ class NodesOnKubernetesIT {
                 .strip();
     }
 
-    private static void assertContains(String text, String part) {
+    static void assertContains(String text, String part) {
         assertTrue(text.contains(part), () -> "no '" + part + "' in " + text);
     }
 }

@@ -11,8 +11,10 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The variables and volumes of a pod's container. A missing Secret or entry fails the test. */
 record PodInputs(ApiClient api, Node pod, Node container) {
@@ -27,6 +29,11 @@ record PodInputs(ApiClient api, Node pod, Node container) {
         return pod.at("spec").all("initContainers").stream()
                 .map(it -> new PodInputs(api, pod, it))
                 .toList();
+    }
+
+    /** Empty if no registry has an image of that name. */
+    Optional<String> imageTag() {
+        return Stream.of(container.text("image").split("apogeemq:", 2)).skip(1).findFirst();
     }
 
     int id(String field) {
@@ -64,6 +71,15 @@ record PodInputs(ApiClient api, Node pod, Node container) {
         if (source.has("secretKeyRef")) {
             Node reference = source.at("secretKeyRef");
             return new Node(entries("secrets", reference.text("name"))).text(reference.text("key"));
+        }
+        if (source.has("configMapKeyRef")) { // always optional
+            Node reference = source.at("configMapKeyRef");
+            return api.get(
+                            pod.text("metadata", "namespace")
+                                    + "/configmaps/"
+                                    + reference.text("name"))
+                    .map(it -> it.text("data", reference.text("key")))
+                    .orElse("");
         }
         String field = source.text("fieldRef", "fieldPath");
         Node labels = pod.at("metadata", "labels");

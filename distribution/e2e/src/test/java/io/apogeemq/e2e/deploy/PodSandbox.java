@@ -7,8 +7,11 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.OsProcess;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -58,7 +61,12 @@ final class PodSandbox implements AutoCloseable {
                         .map(it -> PodInputs.expand(it, variables))
                         .toList();
         container = new Container(stage, name, user, variables);
-        process = container.start(at, part.mounts(stage.folder().resolve("volumes")), command);
+        List<String> mounts = new ArrayList<>(part.mounts(stage.folder().resolve("volumes")));
+        Path otherRelease = stage.folder().resolve("images").resolve(part.imageTag().orElseThrow());
+        if (Files.exists(otherRelease)) {
+            mounts.addAll(List.of(otherRelease.toString(), "/opt/apogeemq", "ro"));
+        }
+        process = container.start(at, mounts, command);
     }
 
     void refreshVolumes() throws IOException {
