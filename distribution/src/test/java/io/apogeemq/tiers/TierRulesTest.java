@@ -108,7 +108,8 @@ class TierRulesTest {
     /** It counts as steady even if it has threads, so that it never gets a second try. */
     private static boolean isSimulation(TestSource test) {
         return test.packageName().matches("io\\.apogeemq\\.(simulation|store\\.crash)")
-                || test.code().contains("store.crash.SimulatedDisk;");
+                || test.code().contains("store.crash.SimulatedDisk;")
+                || test.code().contains("extends OnSimulatedDisk");
     }
 
     @Test
