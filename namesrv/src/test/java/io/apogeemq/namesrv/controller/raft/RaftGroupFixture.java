@@ -77,6 +77,20 @@ abstract class RaftGroupFixture {
         }
     }
 
+    void rollBack(String id, String copy) throws IOException {
+        delete(id);
+        copy(copy, id);
+    }
+
+    void copy(String from, String to) throws IOException {
+        Path source = folder.resolve(from);
+        try (Stream<Path> files = Files.walk(source)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, folder.resolve(to).resolve(source.relativize(file)));
+            }
+        }
+    }
+
     void choosePorts(int members) {
         for (int i = 0; i < members; i++) {
             peers.put("n" + i, "127.0.0.1:" + TestPorts.next());

@@ -1,99 +1,38 @@
 package io.apogeemq.namesrv.controller.raft;
 
-import static io.apogeemq.namesrv.controller.raft.RaftConfig.Start.JOIN;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
-import io.apogeemq.common.error.MqException;
-import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
-import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.remoting.server.TestPorts;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Real members meet random faults, restarts and changes of members. A seed fixes the faults, but not the timing.
- * {@code -Draft.seeds=50} plays more, beginning at {@code -Dseed}.
+ * Real members meet random faults, restarts, changes of members, and emptied or rolled-back disks. At first a disk is hit only when the
+ * group must outlast that. Then any disks are hit, and the members must still come to agree.
+ *
+ * <p>A seed fixes the faults, but not the timing. {@code -Draft.seeds=50} plays more, beginning at {@code -Dseed}.
  */
 @Live
 @GateOnly
-class RaftRandomFaultsTest extends RaftGroupFixture {
-    private static final int STEPS = 30;
-
-    private final Set<String> committed = ConcurrentHashMap.newKeySet();
-    private final Set<String> missed = ConcurrentHashMap.newKeySet();
-    private final List<Set<Map.Entry<Long, String>>> leaders = new ArrayList<>();
-    private final SortedMap<String, String> wanted = new TreeMap<>();
-    private CompletableFuture<Void> change = CompletableFuture.completedFuture(null);
-    private Random random;
-    private int nextId = 3;
-    private int nextCommand;
-
-    static LongStream seeds() {
-        return LongStream.range(
-                TestSeed.get(), TestSeed.get() + Integer.getInteger("raft.seeds", 3));
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void eachTermHasOneLeaderAndNothingCommittedIsLost(long seed) {
-        random = new Random(seed);
-        startThree();
-        wanted.putAll(peers);
-
-        for (int step = 0; step < STEPS; step++) {
-            System.out.println("seed=" + seed + " step=" + step + " " + playFault());
-            var turns = new AtomicInteger(1 + random.nextInt(10));
-            await().atMost(LONG)
-                    .pollInSameThread()
-                    .until(
-                            () -> {
-                                work();
-                                return turns.decrementAndGet() == 0;
-                            });
-        }
-        running.values().forEach(RaftRandomFaultsTest::heal);
-        await().atMost(LONG).pollInSameThread().untilAsserted(this::assertSettled);
-
-        commit("last");
-        awaitAgreement();
-        awaitVoters();
-        check(Set.copyOf(committed), confirmedState());
-        assertEquals(Set.of(), missed, "committed, but missing in a later confirmed state");
-        running.values().forEach(it -> leaders.add(it.leaders));
-        Map<Long, String> byTerm = new HashMap<>();
-        for (var leader : leaders.stream().flatMap(Set::stream).toList()) {
-            byTerm.putIfAbsent(leader.getKey(), leader.getValue());
-            assertEquals(byTerm.get(leader.getKey()), leader.getValue(), "term " + leader.getKey());
-        }
-        System.out.println(
-                "seed="
-                        + seed
-                        + " committed="
-                        + committed.size()
-                        + " terms="
-                        + byTerm.size()
-                        + " members="
-                        + wanted.keySet());
-    }
+@Execution(ExecutionMode.CONCURRENT) // only if JUnit's parallel execution is switched on
+class RaftRandomFaultsTest extends SupervisedGroup {
+    private static final int STEPS = 36;
+    private static final int STEPS_WITH_LOSS = 12;
 
     private enum Fault {
         HEAL,
@@ -105,15 +44,75 @@ class RaftRandomFaultsTest extends RaftGroupFixture {
         SLOW_CALLS,
         SLOW_DISK,
         HAND_OVER,
-        CHANGE_MEMBERS
+        CHANGE_MEMBERS,
+        EMPTY_DISK,
+        ROLL_BACK_DISK
     }
 
-    private String playFault() {
-        var dice = new Random(random.nextLong()); // so timing can't shift the later steps
+    private final Map<String, List<String>> copies = new HashMap<>(); // folders by member
+    private long seed;
+    private Random random;
+    private int nextId;
+    private int nextCopy;
+
+    static LongStream seeds() {
+        return LongStream.range(
+                TestSeed.get(), TestSeed.get() + Integer.getInteger("raft.seeds", 3));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void eachTermHasOneLeaderAndNothingCommittedIsLost(long chosen) throws IOException {
+        seed = chosen;
+        random = new Random(seed);
+        wantAtLeast(3);
+        settle();
+
+        play(STEPS);
+        assertNothingIsLost();
+        assertOneLeaderInEachTerm();
+
+        wantAtLeast(3);
+        settle();
+        mayLoseDecisions = true;
+        play(STEPS_WITH_LOSS);
+        System.out.println("seed=" + seed + " passed");
+    }
+
+    private void play(int steps) throws IOException {
+        // If most disks went back to before a change, only the plan of nodes could mend that.
+        copies.clear();
+        stopAll();
+        for (String id : peers.keySet()) {
+            keepCopy(id);
+        }
+        settle();
+        for (int step = 0; step < steps; step++) {
+            System.out.println("seed=" + seed + " step=" + step + " " + playFault());
+            var turns = new AtomicInteger(1 + random.nextInt(10));
+            await().atMost(LONG)
+                    .pollInSameThread()
+                    .until(
+                            () -> {
+                                work();
+                                return turns.decrementAndGet() == 0;
+                            });
+        }
+        settle();
+    }
+
+    private Fault chooseFault(Random dice) {
         Fault fault = dice.nextInt(5) == 0 ? Fault.HEAL : pick(dice, List.of(Fault.values()));
+        return mayLoseDecisions && (fault == Fault.CHANGE_MEMBERS || dice.nextInt(3) == 0)
+                ? pick(dice, List.of(Fault.EMPTY_DISK, Fault.ROLL_BACK_DISK))
+                : fault;
+    }
+
+    private String playFault() throws IOException {
+        var dice = new Random(random.nextLong()); // so timing can't shift the later steps
+        Fault fault = chooseFault(dice);
         if (fault == Fault.HEAL || running.isEmpty()) {
-            running.values().forEach(RaftRandomFaultsTest::heal);
-            peers.keySet().forEach(this::tryStart);
+            healAll();
             return Fault.HEAL.name();
         }
         boolean hitsLeader = dice.nextBoolean();
@@ -124,9 +123,9 @@ class RaftRandomFaultsTest extends RaftGroupFixture {
                         .orElse(pick(dice, running.keySet()));
         RaftMember member = running.get(id);
         switch (fault) {
-            case STOP -> stop(id);
+            case STOP -> stopAndCopy(id);
             case RESTART -> {
-                stop(id);
+                stopAndCopy(id);
                 tryStart(id);
             }
             case CUT_OFF -> member.cutOff(true);
@@ -138,19 +137,74 @@ class RaftRandomFaultsTest extends RaftGroupFixture {
                     member.delayCalls(() -> dice.nextInt(8) == 0 ? dice.nextInt(2_000) : 0);
             case SLOW_DISK -> member.delayFlushes(dice.nextInt(4_000));
             case HAND_OVER -> member.node.handOver();
-            default -> planChange(dice);
+            case CHANGE_MEMBERS -> planChange(dice);
+            default -> {
+                if (!hitDisk(id, fault, dice)) {
+                    fault = Fault.RESTART;
+                }
+            }
         }
         return fault + " " + id + " wanted=" + wanted.keySet();
     }
 
-    private static void heal(RaftMember member) {
-        member.cutOff(false);
-        member.lose(to -> false, to -> false);
-        member.delayCalls(() -> 0);
-        member.delayFlushes(0);
+    /** On a copy from a time when it was alone, a member would lead beside the group. */
+    private void stopAndCopy(String id) throws IOException {
+        RaftServer.Division stopped = running.get(id).node.division();
+        stop(id);
+        if (stopped.getRaftConf().getCurrentPeers().size() >= 3) {
+            keepCopy(id);
+        }
     }
 
-    /** As the plan of nodes does it: one change at a time, with the old and the new members listed. */
+    private void keepCopy(String id) throws IOException {
+        String name = "copy" + nextCopy++;
+        copy(id, name);
+        copies.computeIfAbsent(id, any -> new ArrayList<>()).add(name);
+    }
+
+    /** Returns false if it has only restarted the member. */
+    private boolean hitDisk(String id, Fault fault, Random dice) throws IOException {
+        RaftServer.Division stopped = running.get(id).node.division();
+        stop(id);
+        boolean isHit =
+                (fault == Fault.EMPTY_DISK || copies.containsKey(id))
+                        && (mayLoseDecisions || mustOutlast(fault, stopped));
+        if (isHit && fault == Fault.EMPTY_DISK) {
+            delete(id);
+        } else if (isHit) {
+            rollBack(id, pick(dice, copies.get(id)));
+        }
+        tryStart(id);
+        return isHit;
+    }
+
+    /**
+     * An emptied member may have been needed for a majority, but must not meet a leader that was replaced. A rolled-back one
+     * can't know what it has lost, so the others must have its entries and be done with its election.
+     */
+    private boolean mustOutlast(Fault fault, RaftServer.Division stopped) {
+        List<String> others = new ArrayList<>(wanted.keySet());
+        others.remove(stopped.getId().toString());
+        if (!isChangeDone()
+                || !peers.equals(wanted)
+                || others.size() < 2
+                || !others.stream().allMatch(this::hasData)) {
+            return false;
+        }
+        long term = stopped.getInfo().getCurrentTerm();
+        long flushed = stopped.getRaftLog().getFlushIndex();
+        var infos = running.values().stream().map(it -> it.node.division().getInfo());
+        return fault == Fault.EMPTY_DISK
+                ? infos.noneMatch(it -> it.isLeader() && it.getCurrentTerm() < term)
+                : running.keySet().containsAll(others)
+                        && infos.allMatch(
+                                it ->
+                                        it.getCurrentTerm() >= term
+                                                && it.getLeaderId() != null
+                                                && it.getLastAppliedIndex() >= flushed);
+    }
+
+    /** One change at a time, as in the plan of nodes. */
     private void planChange(Random dice) {
         if (!isChangeDone()) {
             return;
@@ -160,84 +214,15 @@ class RaftRandomFaultsTest extends RaftGroupFixture {
         while (wanted.size() > kept) {
             wanted.remove(pick(dice, wanted.keySet()));
         }
+        wantAtLeast(size);
+    }
+
+    /** Ids name the seed, since seeds that run side by side share the log. */
+    private void wantAtLeast(int size) {
         while (wanted.size() < size) {
-            wanted.put("n" + nextId++, "127.0.0.1:" + TestPorts.next());
+            wanted.put("s" + seed + "n" + nextId++, "127.0.0.1:" + TestPorts.next());
         }
-        peers.putAll(wanted);
-        running.values().forEach(it -> it.node.useAddresses(peers));
-        wanted.keySet().forEach(this::tryStart);
-        change = CompletableFuture.failedFuture(new IllegalStateException("not asked yet"));
-    }
-
-    private boolean isChangeDone() {
-        return change.isDone() && !change.isCompletedExceptionally();
-    }
-
-    private void work() {
-        supervise();
-        for (RaftMember member : running.values()) {
-            if (member.node.isLeading()) {
-                String name = "b" + nextCommand++;
-                Set<String> before = Set.copyOf(committed);
-                member.node.confirmedState().thenAccept(state -> check(before, state));
-                CompletableFuture.completedFuture(new ApplyBrokerId("c", name, 1, "code"))
-                        .thenComposeAsync(member.node::submit)
-                        .thenRun(() -> committed.add(name));
-            }
-        }
-    }
-
-    private void check(Set<String> names, ControllerState state) {
-        names.stream().filter(it -> state.group(it).isEmpty()).forEach(missed::add);
-    }
-
-    /** Repeats the change until it is confirmed, and only then switches the former members off. */
-    private void supervise() {
-        if (isChangeDone()) {
-            peers.keySet().retainAll(wanted.keySet());
-        }
-        for (String id : List.copyOf(running.keySet())) {
-            RaftNode node = running.get(id).node;
-            if (!peers.containsKey(id)) {
-                stop(id);
-            } else if (node.ended().isDone()) {
-                node.ended().join(); // none of these faults is a reason to fail
-                stop(id);
-                tryStart(id);
-            } else if (change.isCompletedExceptionally() && node.isLeading()) {
-                change =
-                        CompletableFuture.completedFuture(Map.copyOf(wanted))
-                                .thenComposeAsync(node::setMembers)
-                                .orTimeout(20, TimeUnit.SECONDS);
-            }
-        }
-    }
-
-    private void assertSettled() {
-        peers.keySet().forEach(this::tryStart);
-        supervise();
-        assertTrue(
-                isChangeDone() && running.keySet().equals(wanted.keySet()),
-                () ->
-                        change
-                                + " "
-                                + running.values().stream().map(it -> it.node.division()).toList());
-    }
-
-    private void tryStart(String id) {
-        try {
-            if (!running.containsKey(id)) {
-                start(id, JOIN);
-            }
-        } catch (MqException e) {
-            assertMentions("has no data", e);
-        }
-    }
-
-    @Override
-    void stop(String id) {
-        leaders.add(running.get(id).leaders);
-        super.stop(id);
+        beginChange();
     }
 
     private static <T> T pick(Random dice, Collection<T> choices) {

@@ -110,18 +110,4 @@ abstract class RaftRollbackFixture extends RaftGroupFixture {
         }
         assertTrue(snapshots.toString().contains(brokerName), snapshots::toString);
     }
-
-    void rollBack(String id, String copy) throws IOException {
-        delete(id);
-        copy(copy, id);
-    }
-
-    void copy(String from, String to) throws IOException {
-        Path source = folder.resolve(from);
-        try (Stream<Path> files = Files.walk(source)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, folder.resolve(to).resolve(source.relativize(file)));
-            }
-        }
-    }
 }
