@@ -1,7 +1,10 @@
 package io.apogeemq.client.admin;
 
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
@@ -13,9 +16,11 @@ import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.FoundClusterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Operations on the controllers, which elect the masters of broker groups. Any controller can be
@@ -25,6 +30,9 @@ import java.util.SortedMap;
  * <p>Threads and errors: see {@link AdminClient}.
  */
 public final class Controllers {
+    private static final Duration TIME_FOR_SUCCESSOR = Duration.ofSeconds(30);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+
     private final AdminCalls calls;
 
     Controllers(AdminCalls calls) {
@@ -169,11 +177,32 @@ public final class Controllers {
                 new ControllerMemberRequestHeader(id, address));
     }
 
-    /** Removes a controller, and returns the group. After a timeout it may still be removed. */
+    /**
+     * Removes a controller, and returns the group. After a timeout it may still be removed. If it leads, it first hands
+     * over, and this waits up to 30 s for its successor.
+     */
     public ControllerMetadataResponseHeader remove(String controller, String id) {
+        String first = leader(controller);
+        long deadline = System.nanoTime() + TIME_FOR_SUCCESSOR.toNanos();
+        for (boolean isRepeat = false; ; isRepeat = true) {
+            try {
+                return removeAt(isRepeat ? leader(controller) : first, id);
+            } catch (BrokerRefusedException | NotFoundException e) {
+                boolean isFinal =
+                        e instanceof BrokerRefusedException refusal
+                                && refusal.code() != ResponseCode.CONTROLLER_NOT_LEADER;
+                if (isFinal || System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+            }
+            Clock.SYSTEM.awaitEnd(new CompletableFuture<>(), PAUSE);
+        }
+    }
+
+    private ControllerMetadataResponseHeader removeAt(String leader, String id) {
         return ask(
                 "the removal of controller '" + id + "'",
-                leader(controller),
+                leader,
                 RequestCode.CONTROLLER_REMOVE_MEMBER,
                 new ControllerMemberRequestHeader(id, ""));
     }

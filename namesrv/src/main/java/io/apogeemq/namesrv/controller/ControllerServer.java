@@ -121,6 +121,10 @@ public final class ControllerServer implements AutoCloseable {
         Workers raftCalls = part(machine.workers("raft", RAFT_THREADS, MAX_QUEUED));
         Consensus raft = part(consensus.apply(client));
         member = raft;
+        String timeoutProblem = raft.timeoutProblem();
+        machine.watch()
+                .tasks()
+                .watch("election-timeout", () -> monitor == null ? "" : timeoutProblem);
         Workers commands = part(machine.workers("commands", COMMAND_THREADS, MAX_QUEUED));
         // Apart, so that no election waits behind tools.
         Workers admin = part(machine.workers("admin", COMMAND_THREADS, MAX_QUEUED));

@@ -36,6 +36,7 @@ class ControllerMonitoringTest {
     private final ManualClock clock = new ManualClock();
     private final int port = TestPorts.next();
     private ControllerServer controller;
+    private String timeoutProblem = "";
 
     @AfterEach
     void stop() {
@@ -90,6 +91,17 @@ class ControllerMonitoringTest {
         assertEquals(List.of(), metrics().values("role"));
     }
 
+    /** {@code doctor} reports each such task. */
+    @Test
+    void aTimeoutThatCannotAdaptIsAFailingTask() {
+        timeoutProblem = "refused";
+        start(3);
+
+        assertEquals(Map.of("election-timeout", "refused"), loops.watch().tasks().problems());
+        controller.close();
+        assertEquals(Map.of(), loops.watch().tasks().problems());
+    }
+
     private void awaitElections(String result) {
         await().atMost(LONG)
                 .until(() -> metrics().values("election", "election_result", result).get(0) > 0);
@@ -106,7 +118,13 @@ class ControllerMonitoringTest {
                 new ControllerServer(
                         new ControllerConfig(ServerConfig.onPort(port), raft, () -> false),
                         Machine.of(loops, clock),
-                        caller -> new RaftNode(raft, caller),
+                        caller ->
+                                new SlowReads(new RaftNode(raft, caller)) {
+                                    @Override
+                                    public String timeoutProblem() {
+                                        return timeoutProblem;
+                                    }
+                                },
                         noSettings,
                         noSettings);
         controller.start();

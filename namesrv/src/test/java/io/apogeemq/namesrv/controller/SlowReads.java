@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A member of the group whose next read can be held up after it has got its state. */
-final class SlowReads implements Consensus {
+class SlowReads implements Consensus {
     private final Consensus raft;
     private final AtomicReference<CompletableFuture<Void>> nextRelease = new AtomicReference<>();
 

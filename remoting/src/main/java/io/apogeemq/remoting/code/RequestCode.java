@@ -990,7 +990,7 @@ public final class RequestCode {
     /** Ours: a {@code PlanChange}. The leading controller records it, and a node takes it if its own plan is older. */
     public static final int PUT_PLAN = 30_435;
 
-    /** Ours: makes exactly those of a {@code ControllerList} the controllers, in one change. */
+    /** Ours: makes exactly those of a {@code ControllerList} the controllers. */
     public static final int SET_CONTROLLERS = 30_436;
 
     /** Ours: a slave on a node passes changed settings of its replica set to the master. The body is that of UPDATE_BROKER_CONFIG. */

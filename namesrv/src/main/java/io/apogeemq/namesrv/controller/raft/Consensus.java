@@ -49,6 +49,11 @@ public interface Consensus extends AutoCloseable {
         return false;
     }
 
+    /** Why the election timeout can't adapt to a busy machine; empty if it can. */
+    default String timeoutProblem() {
+        return "";
+    }
+
     /** The latest term of Raft that this member knows. */
     long term();
 
@@ -64,11 +69,11 @@ public interface Consensus extends AutoCloseable {
     /** Makes a running controller a member; succeeds if it is one. May block for seconds. */
     CompletableFuture<Void> addMember(String id, String address);
 
-    /** Removes a member, running or not. May block for seconds. */
+    /** Removes a member, running or not. May block for seconds. For the leader itself, see {@link #setMembers}. */
     CompletableFuture<Void> removeMember(String id);
 
     /**
-     * Makes exactly these controllers the members, in one change. The added ones must run. It succeeds
+     * Makes exactly these controllers the members; a failure may leave that half done. The added ones must run. It succeeds
      * if they are the members already, and no other change is under way. May block for seconds.
      * A leader that is not among them makes way and fails, so repeat the call with the next one.
      */

@@ -61,12 +61,17 @@ final class LeaderAppends {
     Optional<RaftPeerId> successor(Set<String> ids) {
         return roster.others().stream()
                 .filter(ids::contains)
+                .filter(this::answers)
                 .map(followers::get)
-                .filter(it -> it != null && silentMillis(it) < calls.timeout().toMillis())
                 .max(
                         Comparator.comparingLong(FollowerInfo::getMatchIndex)
                                 .thenComparing(FollowerInfo::getLastRespondedAppendEntriesSendTime))
                 .map(FollowerInfo::getId);
+    }
+
+    boolean answers(String id) {
+        FollowerInfo follower = followers.get(id);
+        return follower != null && silentMillis(follower) < calls.timeout().toMillis();
     }
 
     /** Whether this member has given up the lead of this term. Ratis may be too stuck to step down. */
@@ -76,6 +81,7 @@ final class LeaderAppends {
 
     AppendEntriesReplyProto send(AppendEntriesRequestProto request) throws IOException {
         requireWorkingDisk(request.getLeaderTerm());
+        requireFlushedIfLeaving(request);
         FollowerInfo follower = followers.get(receiver(request));
         long sentNanos = System.nanoTime();
         CompletableFuture<byte[]> answer = begin(request);
@@ -103,6 +109,18 @@ final class LeaderAppends {
                         "this controller can't write as the others do, and stops leading; check its disk");
             }
             throw new IOException("the leader's disk does not keep up");
+        }
+    }
+
+    /** Otherwise a power cut could leave the longest log to a member that can't stand for election. Ratis tries again. */
+    private void requireFlushedIfLeaving(AppendEntriesRequestProto request) throws IOException {
+        int count = request.getEntriesCount();
+        if (count > 0
+                && !roster.members().containsKey(receiver(request))
+                && roster.others().contains(receiver(request))
+                && request.getEntries(count - 1).getIndex()
+                        > division.get().getRaftLog().getFlushIndex()) {
+            throw new IOException("a leaving member gets only flushed entries");
         }
     }
 

@@ -4,16 +4,22 @@ import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -29,6 +35,7 @@ final class MemberChanges {
     private final Caller client;
     private final GroupIdentity identity;
     private final Roster roster;
+    private final LeaderAppends appends;
     private final Supplier<RaftServer.Division> division;
     private final AtomicInteger unanswered = new AtomicInteger();
 
@@ -37,11 +44,13 @@ final class MemberChanges {
             Caller client,
             GroupIdentity identity,
             Roster roster,
+            LeaderAppends appends,
             Supplier<RaftServer.Division> division) {
         this.config = config;
         this.client = client;
         this.identity = identity;
         this.roster = roster;
+        this.appends = appends;
         this.division = division;
     }
 
@@ -86,15 +95,72 @@ final class MemberChanges {
                                 id, address);
                     }
                 });
-        if (!after.equals(before)) {
-            Map<String, PeerStatus> answers = ask(after);
-            after.keySet().stream()
-                    .filter(id -> !before.containsKey(id))
-                    .forEach(id -> requireKnown(id, after.get(id), answers));
-            requireMajority(before, after, answers);
+        if (after.equals(before)) { // only Ratis knows whether an earlier change is still under way
+            return commitAll(List.of(before, after));
         }
-        // Also without a difference: only Ratis knows whether an earlier change is still under way.
-        return commit(before, after);
+        Map<String, PeerStatus> answers = ask(after);
+        after.keySet().stream()
+                .filter(id -> !before.containsKey(id))
+                .forEach(id -> requireKnown(id, after.get(id), answers));
+        requireMajority(before, after, answers);
+        return after.containsKey(config.selfId())
+                ? commitAll(steps(before, after, appends::answers))
+                : makeWay(before, after);
+    }
+
+    /**
+     * The members before the change, and after each step. A leader that Ratis elects in the middle of a change goes straight to the new
+     * members, though the old ones may know nothing and elect their own. So each step moves one member, and all majorities overlap.
+     * A single member knows of its own change, so it grows at once.
+     */
+    static List<Map<String, String>> steps(
+            Map<String, String> before, Map<String, String> after, Predicate<String> answers) {
+        if (before.size() == 1) {
+            return List.of(before, after);
+        }
+        List<Map<String, String>> steps = new ArrayList<>(List.of(before));
+        SortedMap<String, String> members = new TreeMap<>(before);
+        for (String id : new TreeSet<>(after.keySet())) {
+            if (members.put(id, after.get(id)) == null) {
+                steps.add(new TreeMap<>(members));
+            }
+        }
+        while (members.size() > after.size()) { // the silent first, so that a majority is left
+            members.keySet().stream()
+                    .filter(id -> !after.containsKey(id))
+                    .min(Comparator.comparing(answers::test))
+                    .ifPresent(members::remove);
+            steps.add(new TreeMap<>(members));
+        }
+        return steps;
+    }
+
+    private CompletableFuture<Void> commitAll(List<Map<String, String>> steps) {
+        CompletableFuture<Void> done = commit(steps.get(0), steps.get(1));
+        unanswered.incrementAndGet();
+        for (int i = 2; i < steps.size(); i++) {
+            int step = i;
+            done = done.thenComposeAsync(previous -> commit(steps.get(step - 1), steps.get(step)));
+        }
+        return done.whenComplete((all, failure) -> unanswered.decrementAndGet());
+    }
+
+    /**
+     * Ratis lets no leaving member stand for election. If one led the change and was interrupted, it could have the
+     * longest log, and nobody would lead again. So one that stays must lead, and is added first if there is none.
+     */
+    private CompletableFuture<Void> makeWay(Map<String, String> before, Map<String, String> after) {
+        var repeat =
+                CompletableFuture.<Void>failedFuture(
+                        RaftNode.notLeader("a controller that stays must make this change"));
+        Optional<RaftPeerId> successor = appends.successor(after.keySet());
+        if (successor.isPresent()) {
+            LeadTransfer.handOver(division.get(), successor.get());
+            return repeat;
+        }
+        Map<String, String> both = new TreeMap<>(before);
+        both.putAll(after);
+        return change(before, both).thenCompose(added -> repeat);
     }
 
     private static void requireKnown(String id, String address, Map<String, PeerStatus> answers) {
@@ -165,9 +231,8 @@ final class MemberChanges {
                         0,
                         arguments);
         try {
-            var reply = self.getRaftServer().setConfigurationAsync(request);
-            unanswered.incrementAndGet();
-            return reply.whenComplete((done, failure) -> unanswered.decrementAndGet())
+            return self.getRaftServer()
+                    .setConfigurationAsync(request)
                     .handle(MemberChanges::outcome);
         } catch (IOException e) {
             throw unconfirmed(e);

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param members addresses by id of its group
  * @param listed addresses by id in its settings
  * @param committedTerm of the last entry that it knows to be committed; 0 if it names none
+ * @param isChanging whether it knows of a change of members that is not committed
  */
 record PeerStatus(
         String group,
@@ -31,12 +32,13 @@ record PeerStatus(
         Map<String, String> listed,
         @Wire.Name("leading") @Wire.Default boolean isLeading,
         @Wire.Default long committedTerm,
-        @Wire.Default long committedIndex)
+        @Wire.Default long committedIndex,
+        @Wire.Name("changing") @Wire.Default boolean isChanging)
         implements BoundBody {
 
     /** A controller of an older release: it runs, but does not know the request. */
     static final PeerStatus UNSUPPORTED =
-            new PeerStatus("", "", "", true, Map.of(), Map.of(), false, 0, 0);
+            new PeerStatus("", "", "", true, Map.of(), Map.of(), false, 0, 0, false);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

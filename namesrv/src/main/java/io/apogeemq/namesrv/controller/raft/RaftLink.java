@@ -63,6 +63,8 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     private final EarlyVotes earlyVotes;
     private final Candidates candidates;
     private final Divergence divergence;
+    private final MemberChanges changes;
+    private final Departure departure;
     private final LogThrottle foreign = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
     private final AtomicBoolean isAppending = new AtomicBoolean();
     private volatile RaftServer server; // null: not started, or closed
@@ -78,7 +80,9 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             Voters voters,
             EarlyVotes earlyVotes,
             Candidates candidates,
-            Divergence divergence) {
+            Divergence divergence,
+            MemberChanges changes,
+            Departure departure) {
         this.calls = calls;
         this.config = config;
         this.appends = appends;
@@ -89,6 +93,8 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         this.earlyVotes = earlyVotes;
         this.candidates = candidates;
         this.divergence = divergence;
+        this.changes = changes;
+        this.departure = departure;
     }
 
     /** How Ratis finds this link: it creates an object of this class by its name. */
@@ -138,7 +144,8 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                             roster.listed(),
                             divergence.isLeader(),
                             committed.getTerm(),
-                            committed.getIndex());
+                            committed.getIndex(),
+                            changes.isUnderWay());
             reply.succeedWith(status);
         } else {
             serveCall(receiver, request, reply);
@@ -210,12 +217,15 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                 admit(append.getServerRequest(), append.getLeaderTerm());
                 candidates.heard(append);
                 newcomer.onAppend(append);
-                yield append(receiver, append).thenApply(MessageLite::toByteArray);
+                yield append(receiver, append)
+                        .whenComplete((reply, failure) -> departure.followLog())
+                        .thenApply(MessageLite::toByteArray);
             }
             case SNAPSHOT -> {
                 var snapshot = InstallSnapshotRequestProto.parseFrom(body);
                 admit(snapshot.getServerRequest(), snapshot.getLeaderTerm());
-                yield done(receiver.installSnapshot(snapshot));
+                yield done(receiver.installSnapshot(snapshot))
+                        .whenComplete((reply, failure) -> departure.followLog());
             }
             case START_ELECTION -> {
                 var start = StartLeaderElectionRequestProto.parseFrom(body);

@@ -69,11 +69,13 @@ public final class RaftNode implements Consensus {
     private final GroupIdentity identity;
     private final Roster roster;
     private final MemberChanges changes;
+    private final Departure departure;
     private final Divergence divergence;
     private final PeerCalls calls;
     private final LeaderAppends appends;
     private final RaftLink link;
     private final RaftServer server;
+    private final String timeoutProblem;
     private final EarlyVotes earlyVotes = new EarlyVotes(this::division);
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong nextCall = new AtomicLong();
@@ -120,6 +122,9 @@ public final class RaftNode implements Consensus {
                     new Divergence(data, machine, this::division, this::confirmedState, this::fail);
             this.calls = new PeerCalls(client, roster, this::header, this::division);
             this.appends = new LeaderAppends(calls, contact, roster, this::division);
+            this.changes =
+                    new MemberChanges(config, client, identity, roster, appends, this::division);
+            this.departure = new Departure(client, roster, this::division);
             this.link =
                     new RaftLink(
                             calls,
@@ -131,10 +136,11 @@ public final class RaftNode implements Consensus {
                             voters,
                             earlyVotes,
                             candidates,
-                            divergence);
-            this.changes = new MemberChanges(config, client, identity, roster, this::division);
+                            divergence,
+                            changes,
+                            departure);
             this.server = newServer(Roster.peers(firstMembers(others)));
-            RatisSettings.useTimeout(awaitDivision(), calls::electionMillis);
+            this.timeoutProblem = RatisSettings.useTimeout(awaitDivision(), calls::electionMillis);
         } catch (IOException e) {
             throw new MqException(
                     ErrorCategory.FAULT,
@@ -244,7 +250,7 @@ public final class RaftNode implements Consensus {
                     "the controller can't start: " + cause.getMessage(),
                     cause);
         }
-        if (!isMember() && !config.isPlanned()) {
+        if (!roster.isMember() && !config.isPlanned()) {
             log.warn(
                     "this controller is no member of the group; it waits for mqadmin addController");
         }
@@ -269,20 +275,19 @@ public final class RaftNode implements Consensus {
     private void check() throws IOException {
         if (!division().getInfo().getLifeCycleState().isClosingOrClosed()) {
             calls.probe();
-            if (isMember() && !newcomer.isNew()) {
+            if (roster.isMember() && !newcomer.isNew()) {
                 earlyVotes.standIfNobodyLeads();
             }
             RatisThreads.findDead(division())
                     .ifPresent(name -> fail("Raft's thread " + name + " has died"));
-        } else if (link.isDismissed() || !isMember() && !newcomer.isNew()) {
+            if (departure.isComplete()) {
+                ended.complete(null);
+            }
+        } else if (link.isDismissed() || !roster.isMember() && !newcomer.isNew()) {
             ended.complete(null);
         } else {
             fail("Raft has stopped; the log file has the cause");
         }
-    }
-
-    private boolean isMember() {
-        return members().containsKey(config.selfId());
     }
 
     private void fail(String reason) {
@@ -329,26 +334,7 @@ public final class RaftNode implements Consensus {
 
     @Override
     public CompletableFuture<Void> setMembers(Map<String, String> byId) {
-        return asLeader(
-                () -> byId.containsKey(config.selfId()) ? changes.set(byId) : makeWayFor(byId));
-    }
-
-    /**
-     * Ratis lets no leaving member stand for election. If one led the change and was interrupted, it could have the
-     * longest log, and nobody would lead again. So one that stays must lead, and is added first if there is none.
-     */
-    private CompletableFuture<Void> makeWayFor(Map<String, String> byId) {
-        var repeat =
-                CompletableFuture.<Void>failedFuture(
-                        notLeader("a controller that stays must make this change"));
-        Optional<RaftPeerId> successor = appends.successor(byId.keySet());
-        if (successor.isPresent()) {
-            LeadTransfer.handOver(division(), successor.get());
-            return repeat;
-        }
-        Map<String, String> both = new TreeMap<>(members());
-        both.putAll(byId);
-        return changes.set(both).thenCompose(added -> repeat);
+        return asLeader(() -> changes.set(byId));
     }
 
     @Override
@@ -363,7 +349,7 @@ public final class RaftNode implements Consensus {
     private CompletableFuture<Void> asLeader(Supplier<CompletableFuture<Void>> change) {
         try {
             // A leader that has removed itself would neither answer nor finish closing.
-            return isLeading() && isMember()
+            return isLeading() && roster.isMember()
                     ? change.get()
                     : CompletableFuture.failedFuture(notLeader("another member leads"));
         } catch (RequestRefused e) {
@@ -462,13 +448,18 @@ public final class RaftNode implements Consensus {
     @Override
     public Optional<String> leaderId() {
         return Optional.ofNullable(division().getInfo().getLeaderId())
-                .filter(it -> !appends.hasGivenUp())
+                .filter(it -> !appends.hasGivenUp() && !departure.isWaiting())
                 .map(RaftPeerId::toString);
     }
 
     @Override
     public boolean isNewcomer() {
         return newcomer.wasNew();
+    }
+
+    @Override
+    public String timeoutProblem() {
+        return timeoutProblem;
     }
 
     @Override

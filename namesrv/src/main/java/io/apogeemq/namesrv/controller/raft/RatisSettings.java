@@ -38,6 +38,10 @@ final class RatisSettings {
     private static final SizeInBytes SEGMENT = SizeInBytes.valueOf("4MB");
     private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("64KB");
 
+    private static final String FIXED_TIMEOUT =
+            "the election timeout can't adapt, so busy controllers may find no leader; use Java 17 to 25, or on a later one"
+                    + " add --enable-final-field-mutation=ALL-UNNAMED to JAVA_OPT";
+
     private RatisSettings() {}
 
     static RaftProperties of(Path directory) {
@@ -68,8 +72,10 @@ final class RatisSettings {
     /**
      * Lets Ratis ask for its election timeout each time. Call it before the start. The reflection can go once Ratis has
      * a way to change the timeouts of a running member.
+     *
+     * @return why that has failed; empty if it has not
      */
-    static void useTimeout(RaftServer.Division self, LongSupplier electionMillis) {
+    static String useTimeout(RaftServer.Division self, LongSupplier electionMillis) {
         try {
             field(self, "divisionProperties")
                     .set(
@@ -77,8 +83,10 @@ final class RatisSettings {
                             new ChangingTimeouts(
                                     self.properties(), self.getInfo(), electionMillis));
             ((AtomicBoolean) field(self, "firstElectionSinceStartup").get(self)).set(false);
-        } catch (ReflectiveOperationException e) {
-            log.warn("the election timeout is fixed, so busy controllers may find no leader", e);
+            return "";
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            log.warn(FIXED_TIMEOUT, e);
+            return FIXED_TIMEOUT + ": " + e;
         }
     }
 

@@ -29,7 +29,7 @@ final class RatisThreads {
         String needed =
                 switch (info.getCurrentRole()) {
                     case LEADER -> "LeaderStateImpl";
-                    case CANDIDATE -> "LeaderElection";
+                    case CANDIDATE -> isLeaving(self) ? "" : "LeaderElection";
                     default -> "FollowerState";
                 };
         ThreadGroup group = self.getThreadGroup();
@@ -40,5 +40,11 @@ final class RatisThreads {
         return isAlive || info.getLifeCycleState() != LifeCycle.State.RUNNING
                 ? Optional.empty()
                 : Optional.of(needed);
+    }
+
+    /** {@link Departure} lets such a member begin no election. */
+    private static boolean isLeaving(RaftServer.Division self) {
+        return self.getRaftConf().getCurrentPeers().stream()
+                .noneMatch(it -> it.getId().equals(self.getId()));
     }
 }

@@ -59,6 +59,11 @@ final class Roster {
         return members;
     }
 
+    /** Whether this one is among the {@link #members}. */
+    boolean isMember() {
+        return members().containsKey(config.selfId());
+    }
+
     /** Ratis names the peers of each configuration, and those that are about to be added. */
     void learn(Collection<RaftPeer> peers) {
         peers.forEach(peer -> learned.put(peer.getId().toString(), peer.getAddress()));

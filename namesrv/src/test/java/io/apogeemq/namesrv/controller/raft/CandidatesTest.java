@@ -34,7 +34,8 @@ class CandidatesTest {
 
     @Test
     void aMemberThatStartsLeavesTheGroupToItsLeaderForAWhile() {
-        candidates.heard(new PeerStatus("g", "n1", "", false, Map.of(), Map.of(), true, 2, 9));
+        candidates.heard(
+                new PeerStatus("g", "n1", "", false, Map.of(), Map.of(), true, 2, 9, false));
 
         assertFalse(candidates.maySupport(TermIndex.valueOf(7, 70)));
         clock.advance(Duration.ofSeconds(5));

@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -53,6 +54,7 @@ final class RaftMember implements AutoCloseable {
     private volatile boolean isCutOff;
     private volatile LongSupplier callMillis = () -> 0;
     private volatile long flushMillis;
+    private volatile BooleanSupplier holdsFlushes = () -> false;
     private volatile Predicate<String> losesCall = address -> false;
     private volatile Predicate<String> losesAnswer = address -> false;
     private volatile UnaryOperator<String> names = address -> address;
@@ -152,6 +154,10 @@ final class RaftMember implements AutoCloseable {
         flushMillis = millis;
     }
 
+    void holdFlushesWhile(BooleanSupplier condition) {
+        holdsFlushes = condition;
+    }
+
     /** Calls, or only their answers, are lost if the address passes the test. */
     void lose(Predicate<String> calls, Predicate<String> answers) {
         losesCall = calls;
@@ -169,7 +175,8 @@ final class RaftMember implements AutoCloseable {
 
     private void awaitDisk() {
         long start = System.nanoTime();
-        while (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) < flushMillis) {
+        while (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) < flushMillis
+                || holdsFlushes.getAsBoolean()) {
             LockSupport.parkNanos(10_000_000);
         }
     }
@@ -267,16 +274,15 @@ final class RaftMember implements AutoCloseable {
                 withheld.complete(null);
                 return CompletableFuture.failedFuture(new TimeoutException("lost"));
             }
-            boolean isLost =
-                    request.code() == RequestCode.RAFT_MESSAGE
-                            && (answersToLoss.decrementAndGet() == 0 || losesAnswer.test(address));
+            boolean isRaft = request.code() == RequestCode.RAFT_MESSAGE;
+            boolean isLost = isRaft && answersToLoss.decrementAndGet() == 0;
             // A member that starts asks only once, and must not take a slow one for a dead one.
             boolean isStatus = request.code() == RequestCode.CONTROLLER_STATUS;
             String reached = connected.computeIfAbsent(address, names);
             return client.call(reached, request, isStatus ? RaftGroupFixture.LONG : timeout)
                     .thenApply(
                             response -> {
-                                if (isLost) {
+                                if (isLost || (isRaft && losesAnswer.test(address))) {
                                     response.release();
                                     throw new CompletionException(new TimeoutException("lost"));
                                 }
@@ -298,6 +304,7 @@ final class RaftMember implements AutoCloseable {
     @Override
     public void close() {
         flushMillis = 0;
+        holdsFlushes = () -> false;
         server.close();
         node.close();
         closeThreads();

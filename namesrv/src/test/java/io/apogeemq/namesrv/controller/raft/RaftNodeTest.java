@@ -226,6 +226,20 @@ class RaftNodeTest extends RaftGroupFixture {
     }
 
     @Test
+    void ratisAsksUsForEachElectionTimeout() throws Exception {
+        choosePorts(3);
+        start("n0");
+        RaftNode node = running.get("n0").node;
+        assertEquals("", node.timeoutProblem());
+
+        RatisSettings.useTimeout(node.division(), () -> 70_000);
+
+        var draw = node.division().getClass().getDeclaredMethod("getRandomElectionTimeout");
+        draw.setAccessible(true);
+        assertTrue(((TimeDuration) draw.invoke(node.division())).toLong(TimeUnit.SECONDS) >= 70);
+    }
+
+    @Test
     void noPauseIsLongEnoughToCloseRatis() {
         TimeDuration threshold = RaftServerConfigKeys.closeThreshold(RatisSettings.of(folder));
 

@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.controller.raft;
 
+import static io.apogeemq.common.Deadlines.awaitServers;
 import static io.apogeemq.namesrv.controller.raft.RaftConfig.Start.FOUND;
 import static io.apogeemq.namesrv.controller.raft.RaftConfig.Start.JOIN;
 import static org.awaitility.Awaitility.await;
@@ -36,7 +37,7 @@ class RaftPlanTest extends RaftGroupFixture {
 
     @Test
     @GateOnly
-    void aGroupGrowsSwapsAndShrinksInOneStepEach() throws Exception {
+    void aGroupGrowsSwapsAndShrinksByOneRequestEach() throws Exception {
         ControllerState expected = stoppedSingleMember();
         start("n0", JOIN);
         join("n1", "n2");
@@ -154,6 +155,41 @@ class RaftPlanTest extends RaftGroupFixture {
         startJoining("n1");
 
         assertEquals(expected, confirmedState());
+    }
+
+    /** The other two vote for it, but never hear of the change. */
+    @Test
+    void aLeaderThatIsElectedInTheMiddleOfAShrinkCannotLeadBesideTheFormerMembers() {
+        startThree();
+        running.values()
+                .forEach(
+                        it ->
+                                it.withhold(
+                                        (to, entry) ->
+                                                entry.getConfigurationEntry().getOldPeersCount()
+                                                        > 0));
+        RaftMember first = running.get("n0");
+        List<RaftMember> others = List.of(running.get("n1"), running.get("n2"));
+        await().atMost(LONG)
+                .until(
+                        () -> {
+                            running.values().forEach(it -> it.node.setMembers(peers.headMap("n1")));
+                            return first.node.members().size() < 3;
+                        });
+        others.forEach(it -> it.cutOff(true));
+        stop("n0");
+        start("n0", JOIN);
+        RaftMember staying = running.get("n0");
+        staying.withhold((to, entry) -> true);
+        others.forEach(it -> it.mute(true));
+        others.forEach(it -> it.cutOff(false));
+        awaitServers().until(() -> staying.node.division().getInfo().isLeader());
+
+        staying.cutOff(true);
+        others.forEach(it -> it.mute(false));
+        awaitServers().until(() -> others.stream().anyMatch(it -> it.node.isLeading()));
+
+        assertFails("not the leader", staying.node.confirmedState());
     }
 
     @Test
