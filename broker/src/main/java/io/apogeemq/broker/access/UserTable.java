@@ -34,6 +34,7 @@ import java.util.function.Consumer;
  * <p>Threads: used under the lock of the journal; others get each new content through the listener, with the names that may have changed.
  */
 final class UserTable extends StateTable {
+    static final String FILE_NAME = "users.json";
     static final String NAME = "users";
     private static final String DELETED = "deleted";
     private static final String VERSION = "version";
@@ -116,7 +117,7 @@ final class UserTable extends StateTable {
 
     UserTable(KeyRing keys, BiConsumer<Content, Collection<String>> listener) {
         // A new member must not admit the first password, or revoked users, while it copies.
-        super(NAME, "users.json", Trait.MAY_RUN_AHEAD);
+        super(NAME, FILE_NAME, Trait.MAY_RUN_AHEAD);
         this.keys = keys;
         this.listener = listener;
     }

@@ -32,7 +32,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Restores each replica set of a stopped node. No store is replaced until all new ones are written. */
+/** Restores each replica set of a stopped node. No store is replaced until all new ones are written. The chart's {@code restore.sh} reads the output. */
 public final class NodeRestore {
     private final NodeSettings node;
     private final Path backups;

@@ -4,13 +4,17 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.operation.SettingValue;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.broker.BrokerConfig;
+import io.apogeemq.broker.access.SavedUsers;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.config.RetentionKeys;
+import io.apogeemq.broker.config.UserKeys;
 import io.apogeemq.broker.reconfigure.SettingsTable;
+import io.apogeemq.common.access.SecretFile;
 import io.apogeemq.common.config.ByteSize;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.message.RecordLayout;
+import io.apogeemq.remoting.access.KeyRing;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.retention.RetentionConfig;
@@ -72,7 +76,7 @@ record SetBackup(BrokerConfig broker, BackupFolder folder, RestorePoint point) {
         return point.chunks().stream().mapToLong(Chunk::bytes).sum() / 10 * 11;
     }
 
-    /** A sentence for each setting with which the broker would refuse or delete the restored messages. */
+    /** A sentence for each setting with which the broker would refuse the restored users, or refuse or delete the messages. */
     List<String> misfits() throws IOException {
         List<String> sentences = new ArrayList<>();
         for (String key : Manifest.SETTINGS) {
@@ -81,6 +85,15 @@ record SetBackup(BrokerConfig broker, BackupFolder folder, RestorePoint point) {
                         "the node has %s=%s, unlike the backup; set %s on all nodes before you start them"
                                 .formatted(key, own(key), saved(key)));
             }
+        }
+        Optional<KeyRing> keys =
+                broker.values()
+                        .path(UserKeys.PASSWORD_KEY_FILE)
+                        .filter(Files::isReadable)
+                        .map(it -> new KeyRing(SecretFile.read(it), List.of()));
+        if (keys.isPresent() && SavedUsers.areLocked(folder.tables(point.after()), keys.get())) {
+            sentences.add(
+                    "the node's password.key opens no password of the backup; give all nodes the keys of the former cluster before you start them");
         }
         RetentionConfig retention = RetentionKeys.read(broker.values());
         long oldestMillis = oldestMillis();

@@ -68,6 +68,7 @@ class NodeRestoreTest {
     @BeforeAll
     static void backUp() throws IOException {
         List<StandaloneServer> servers = new ArrayList<>();
+        Files.writeString(original.resolve("password.key"), "original".repeat(6));
         try {
             for (String set : List.of("broker-a", "broker-b", "broker-c", "broker-d")) {
                 servers.add(start(set));
@@ -76,6 +77,10 @@ class NodeRestoreTest {
             long between = System.currentTimeMillis();
             Files.writeString(original.resolve("between"), Long.toString(between));
             await().until(() -> System.currentTimeMillis() > between);
+            String user = "createUser -c DefaultCluster -u shop -p a-long-password -n ";
+            CommandLineRun.assertDone(
+                    CommandLineRun.in(
+                            Map.of(), (user + servers.get(0).nameServerAddress()).split(" ")));
             servers.forEach(server -> sendAndBackUp(server, 2));
         } finally {
             servers.forEach(StandaloneServer::close);
@@ -274,6 +279,15 @@ class NodeRestoreTest {
     }
 
     @Test
+    void warnsOfTheKeyOfAnotherCluster() throws IOException {
+        Path key = Files.writeString(node.resolve("password.key"), "another".repeat(6) + "\n");
+        assertHas(restore(0), "opens no password");
+
+        Files.write(key, Files.readAllBytes(original.resolve("password.key")), APPEND);
+        assertFalse(restore(0).contains("opens no password"));
+    }
+
+    @Test
     void passesOverASetThatWasAddedAfterTheBackup() throws IOException {
         Plan grown =
                 done(
@@ -323,6 +337,7 @@ class NodeRestoreTest {
                         "bindAddress=127.0.0.1",
                         "brokerIP1=127.0.0.1",
                         "brokerIP2=127.0.0.1",
+                        "passwordKeyFile=" + original.resolve("password.key"),
                         "listenPort=" + TestPorts.next(),
                         "brokerName=" + set));
         return StandaloneServer.start(
