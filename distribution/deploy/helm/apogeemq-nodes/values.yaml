@@ -82,6 +82,36 @@ grpc:
 console:
   serviceAnnotations: {}
 
+# A PodMonitor and a PrometheusRule for the Prometheus Operator, and a ConfigMap with the dashboard for Grafana's sidecar.
+monitoring:
+  enabled: false
+  # The labels by which your Prometheus selects them. kube-prometheus-stack wants {release: ITS_RELEASE}.
+  labels: {}
+
+# A CronJob that backs up to the claim RELEASE-backups. No upgrade or uninstall changes that claim.
+backup:
+  enabled: false
+  schedule: "0 * * * *"
+  # How many backups stay. They share their messages.
+  keep: 24
+  # With monitoring, an alert fires after so long without a backup. No run may take longer.
+  maxAgeHours: 3
+  # More options of mqadmin backup, such as [--verify].
+  options: []
+  # The claim holds all replica sets. Empty: as in storage.
+  size: ""
+  className: ""
+  # The name of your own claim, in place of that one.
+  existingClaim: ""
+  # Empty: those of check.
+  resources: {}
+
+# Give these to one helm install with --set, as docs/operating/kubernetes.md shows.
+restore:
+  enabled: false
+  # A time in UTC, such as 2026-01-31#14:05:00:000. Empty: the newest backup.
+  until: ""
+
 # The nodes' service account, which gives them a web identity for the archive in S3.
 serviceAccount:
   create: false
@@ -93,7 +123,7 @@ serviceAccount:
 # Overrides fields of each pod's securityContext. The user and the groups are 10001, except on OpenShift, which chooses them.
 podSecurityContext: {}
 
-# For the nodes; apply and check take these five too. The lists have the form that they have in a pod.
+# For the nodes; apply, check and backup take these five too. The lists have the form that they have in a pod.
 podAnnotations: {}
 podLabels: {}
 extraEnv: []

@@ -37,6 +37,7 @@
             <excludes>
                 <exclude>helm/apogeemq-nodes/templates/_objects.tpl</exclude>
                 <exclude>helm/apogeemq-nodes/templates/_pod.tpl</exclude>
+                <exclude>helm/apogeemq-nodes/monitoring/*</exclude>
             </excludes>
             <fileMode>0644</fileMode>
         </fileSet>
@@ -47,6 +48,15 @@
             <includes>
                 <include>_objects.tpl</include>
                 <include>_pod.tpl</include>
+            </includes>
+            <fileMode>0644</fileMode>
+        </fileSet>
+        <fileSet>
+            <directory>conf/monitoring</directory>
+            <outputDirectory>deploy/helm/apogeemq-nodes/monitoring</outputDirectory>
+            <includes>
+                <include>alerts.yml</include>
+                <include>grafana-dashboard.json</include>
             </includes>
             <fileMode>0644</fileMode>
         </fileSet>

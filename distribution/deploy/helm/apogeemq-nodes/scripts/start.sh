@@ -42,6 +42,11 @@ join() {
 # A container's first process ignores a signal without a handler.
 trap 'exit 143' TERM
 
+if [ -e "$folder/restoring" ]; then
+    echo "A restore into this pod's claim has not finished. Repeat the restore, or delete the claim."
+    exit 1
+fi
+
 link_into "$folder"
 # A copy, because removeNode writes to it.
 mkdir -p "$APOGEE_CONTEXT"

@@ -42,7 +42,7 @@ final class ControlPlane {
     private static final String ONLY_INSTANCE =
             " --kubeconfig=kubeconfig --leader-elect=false --secure-port=0";
     private static final String CONTROLLERS =
-            " --controllers=statefulset,deployment,replicaset,job,serviceaccount,persistentvolume-binder"
+            " --controllers=statefulset,deployment,replicaset,job,cronjob,serviceaccount,persistentvolume-binder"
                     + ",pvc-protection,garbagecollector";
     private static final String MACHINE =
             """

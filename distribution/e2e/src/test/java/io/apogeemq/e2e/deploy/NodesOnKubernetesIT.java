@@ -183,6 +183,28 @@ class NodesOnKubernetesIT {
         assertContains(mqadmin("printMsg -t orders"), "before-the-upgrade");
     }
 
+    @Test
+    void isScrapedBackedUpAndRestored()
+            throws IOException, GeneralSecurityException, InterruptedException {
+        startKubernetes("a1", "a2", "b1", "c1");
+        var scrapes = new ScrapeSteps(stage, cluster, kubelet);
+        var backups = new BackupSteps(this, stage, cluster, kubelet);
+        scrapes.defineTheOperatorsKinds();
+        backups.install();
+        scrapes.scrape(BackupSteps.PODS);
+        List<String> messages = backups.backUp();
+        List<Node> secrets = secrets();
+
+        backups.refuseVolumesWithData();
+        backups.refuseOtherKeys();
+        backups.restore();
+
+        assertEquals(messages, backups.messages());
+        assertEquals(secrets, secrets());
+        assertContains(mqadmin("spreadZones --dryRun"), "nothing has to move");
+        backups.backUpAgain();
+    }
+
     private void awaitWaitingForLaterPods() {
         String words = "waits for mq-3" + DOMAIN + ", mq-4";
         kubelet.runUntil(
@@ -417,7 +439,7 @@ class NodesOnKubernetesIT {
         return exec("kubectl exec -n shop mq-0 -- mqadmin " + arguments);
     }
 
-    private String curl(String arguments) {
+    String curl(String arguments) {
         return exec("kubectl exec -n shop mq-0 -- curl -sSf --cacert tls/ca.pem " + arguments);
     }
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the blocks of commands that the operating pages mark as procedures. */
-final class Procedures {
+public final class Procedures {
     private static final Path PAGES = Path.of("../../docs/operating");
     private static final Pattern BLOCK =
             Pattern.compile("(?s)<!-- procedure: (\\S+) -->\n```sh\n(.*?)```");
@@ -20,7 +20,7 @@ final class Procedures {
     private Procedures() {}
 
     /** All blocks of each name. */
-    static Map<String, List<String>> byName() throws IOException {
+    public static Map<String, List<String>> byName() throws IOException {
         Map<String, List<String>> blocks = new TreeMap<>();
         try (Stream<Path> files = Files.list(PAGES)) {
             for (Path page : files.filter(it -> it.toString().endsWith(".md")).toList()) {

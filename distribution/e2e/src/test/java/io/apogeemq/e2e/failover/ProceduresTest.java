@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** By day, checks that the manual still has the blocks that {@link ProceduresIT} and {@link StandbyNodesIT} run at night. */
+/** By day, checks that the manual still has the blocks that {@link ProceduresIT} and others run at night. */
 @Quick
 class ProceduresTest {
     @Test
@@ -24,6 +24,8 @@ class ProceduresTest {
                         "restart",
                         "back-up",
                         "restore",
+                        "back-up-release",
+                        "restore-release",
                         "salvage",
                         "grow",
                         "shrink",

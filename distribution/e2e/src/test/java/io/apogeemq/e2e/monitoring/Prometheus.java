@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A Prometheus server on the loopback address. */
-final class Prometheus implements AutoCloseable {
+public final class Prometheus implements AutoCloseable {
     private final int port = TestPorts.next();
     private final OsProcess process;
 
@@ -45,14 +45,22 @@ final class Prometheus implements AutoCloseable {
 
     private Prometheus(Path program, Path folder, String global, Path rules, List<String> targets)
             throws IOException {
-        String config =
+        this(
+                program,
+                folder,
                 """
                 %s
                 rule_files: ['%s']
                 scrape_configs: [{job_name: test, static_configs: [{targets: %s}]}]
                 """
                         .formatted(
-                                global, rules, targets.stream().map(it -> "'" + it + "'").toList());
+                                global,
+                                rules,
+                                targets.stream().map(it -> "'" + it + "'").toList()));
+    }
+
+    /** @param config its paths begin at the folder */
+    public Prometheus(Path program, Path folder, String config) throws IOException {
         Files.createDirectories(folder);
         Files.writeString(folder.resolve("prometheus.yml"), config);
         process =
@@ -67,12 +75,12 @@ final class Prometheus implements AutoCloseable {
                                 "--web.listen-address=127.0.0.1:" + port));
     }
 
-    void awaitReady() {
+    public void awaitReady() {
         Deadline.awaitServers(() -> Http.get(port, "/-/ready").status() == 200, process::toString);
     }
 
     /** Whether the query has a result that is a number. */
-    boolean hasData(String query) throws IOException, InterruptedException {
+    public boolean hasData(String query) throws IOException, InterruptedException {
         Http.Answer answer =
                 Http.get(port, "/api/v1/query?query=" + URLEncoder.encode(query, UTF_8));
         assertEquals(200, answer.status(), () -> query + ": " + answer.text());
@@ -103,7 +111,7 @@ final class Prometheus implements AutoCloseable {
                 .toList();
     }
 
-    void assertThatNoRuleFails() throws IOException, InterruptedException {
+    public void assertThatNoRuleFails() throws IOException, InterruptedException {
         String rules = Http.get(port, "/api/v1/rules").text();
         assertTrue(rules.contains("\"health\":\"ok\"") && !rules.contains("lastError"), rules);
     }

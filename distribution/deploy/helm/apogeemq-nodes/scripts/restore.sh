@@ -1,0 +1,55 @@
+#!/bin/sh
+# Restores all replica sets of /backups into the empty volume of the first pod.
+set -eu
+
+volume=/var/lib/apogeemq
+# A node's folder. start.sh refuses while it exists.
+folder=$volume/restoring
+log=/tmp/restore.log
+
+refuse() {
+    echo "The restore is refused: $1"
+    echo "If you need an empty or a larger volume, this deletes the present one: kubectl delete -n $NAMESPACE job/$RELEASE-restore pvc/state-$RELEASE-0"
+    exit 1
+}
+
+[ ! -e "$volume/data" ] || refuse "the claim state-$RELEASE-0 has data. To keep it, install without restore.enabled."
+
+rm -rf "$folder"
+mkdir "$folder"
+ln -s /etc/apogeemq/secrets.conf /etc/apogeemq/password.key "$folder/"
+printf '%s\n' "$NODE_CONF" >"$folder/node.conf"
+nodes=$(sed -n 's/^nodes=//p' "$folder/node.conf")
+first=${nodes%%,*}
+
+# The first three pods begin with all sets. Further pods join as new ones, since their zones may have changed.
+sets=0
+for set in /backups/broker-?; do
+    if [ ! -r "$set" ] || ls "$set"/backup-* >/dev/null 2>&1; then
+        sets=$((sets + 1))
+    else
+        echo "${set##*/} has no finished backup."
+    fi
+done
+if [ "$sets" -gt 3 ]; then
+    mqadmin initCluster --nodes "$nodes" --replicaSets "$sets" --dir /tmp/cluster >/dev/null
+    cp "/tmp/cluster/$first/plan" "$folder/"
+fi
+# Without the plan of the former cluster.
+mkdir /tmp/backups
+ln -s /backups/broker-? /tmp/backups/
+
+APOGEE_NODE_NAME=$first APOGEE_STATE_DIR=$folder \
+    mqstore restoreNode "$folder" --from /tmp/backups ${UNTIL:+--until "$UNTIL"} 2>&1 | tee "$log" | sed -u '/^Start the nodes/d; /foundCluster/d'
+grep -q '^Start the nodes' "$log" || refuse "mqstore has failed."
+# Nobody reads a warning before the pods start. Most backups have messages that are due, and no value mends a damaged log.
+if grep '^warning: ' "$log" | grep -qvE 'raise fileReservedTime|was damaged on the broker'; then
+    refuse "mend the values or the Secret as the warnings say, and repeat the procedure."
+fi
+
+cp "$log" "$volume/"
+[ ! -e "$folder/plan" ] || mv "$folder/plan" "$volume/"
+mv "$folder/data" "$volume/"
+sync -f "$volume"
+rm -r "$folder"
+sync -f "$volume"
