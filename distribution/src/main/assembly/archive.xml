@@ -65,6 +65,7 @@
             <outputDirectory>examples</outputDirectory>
             <excludes>
                 <exclude>**/node_modules/**</exclude>
+                <exclude>java/target/**</exclude>
             </excludes>
             <fileMode>0644</fileMode>
         </fileSet>

@@ -61,9 +61,12 @@ public final class Toolchains {
         runIn(crate, "env", "RUSTC_WORKSPACE_WRAPPER=clippy-driver", cargo, "build", "--locked");
     }
 
-    /** Runs the default goals of a project that is no module of ours. */
-    static synchronized void maven(Path project) {
-        runIn(project, Programs.require("mvn", "maven").toString(), "-B", "-ntp");
+    /** Builds a project that is no module of ours. */
+    static synchronized void maven(Path project, String... arguments) {
+        var words =
+                new ArrayList<>(List.of(Programs.require("mvn", "maven").toString(), "-B", "-ntp"));
+        words.addAll(List.of(arguments));
+        runIn(project, words.toArray(String[]::new));
     }
 
     /** Returns the interpreter of a virtual environment with these packages. */

@@ -1,0 +1,12 @@
+<!-- Logs only warnings and errors. -->
+<configuration>
+    <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
+        <target>System.err</target>
+        <encoder>
+            <pattern>%level %logger{0}: %message%n</pattern>
+        </encoder>
+    </appender>
+    <root level="WARN">
+        <appender-ref ref="stderr"/>
+    </root>
+</configuration>
