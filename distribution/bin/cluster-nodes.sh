@@ -35,7 +35,11 @@ start_nodes() {
     done
     # checkNodes would take a minute more, in which a restarted node gets its lead back.
     end=$(($(date +%s) + 120))
-    until [ "$(nodes_admin clusterList 2>/dev/null | grep -c ' broker-')" -ge "$BROKERS_OF_NODES" ]; do
+    echo "Waiting for the nodes to elect their masters ..."
+    while :; do
+        ready=$(nodes_admin clusterList 2>/dev/null | grep -c ' broker-') || true
+        [ "$ready" -lt "$BROKERS_OF_NODES" ] || break
+        echo "$ready of $BROKERS_OF_NODES brokers are ready ..."
         [ "$(date +%s)" -lt "$end" ] || fail "$(nodes_admin checkNodes 2>&1)
 The nodes keep running. Their logs are in $CLUSTERS/nodes."
         sleep 1

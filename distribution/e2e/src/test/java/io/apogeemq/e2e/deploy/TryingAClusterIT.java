@@ -60,7 +60,7 @@ class TryingAClusterIT {
         String said = String.join("\n", shell.out());
         assertTrue(
                 said.matches(
-                        "(?s).*master of broker-c.*0\\.2  stopped.*SEND_OK.*0\\.2  running.*0\\.3 has stopped"),
+                        "(?s).*Waiting for the nodes.*master of broker-c.*0\\.2  stopped.*SEND_OK.*0\\.2  running.*0\\.3 has stopped"),
                 said);
     }
 

@@ -41,6 +41,7 @@ class ClusterScriptIT {
     @Test
     void aKilledMemberComesBack() {
         List<String> started = cluster(0, "start", LAYOUT);
+        assertEquals("Starting the servers ...", started.get(0));
         assertRole(started, "broker-a", "master");
         assertRole(started, "broker-a-s", "slave");
         assertFalse(Files.exists(install.home().resolve("data")));
