@@ -4,7 +4,7 @@ import { Producer, SimpleConsumer } from "rocketmq-client-nodejs";
 const { ROCKETMQ_ACCESS_KEY: accessKey, ROCKETMQ_SECRET_KEY: accessSecret = "" } = process.env;
 /** @type {import("rocketmq-client-nodejs").BaseClientOptions} */
 const client = {
-  endpoints: process.env.ENDPOINTS ?? "127.0.0.1:8081",
+  endpoints: process.env.ENDPOINTS ?? "localhost:8081", // TLS needs a name
   namespace: "",
   requestTimeout: 30_000,
   sslEnabled: Boolean(accessKey),

@@ -65,6 +65,17 @@ class GuideTest {
         }
     }
 
+    /** Node.js 26 refuses an IP address as the name for TLS. */
+    @Test
+    void theExampleForNodeJsDialsTheNameInTheCertificatesOfTheScript() throws IOException {
+        assertTrue(
+                Files.readString(PROGRAMS.resolve("nodejs/first-messages.js"))
+                        .contains("?? \"localhost:8081\""));
+        assertTrue(
+                Files.readString(PROGRAMS.resolveSibling("bin/cluster-nodes.sh"))
+                        .contains("--sharedName localhost"));
+    }
+
     /** The tests run these two examples with the witnesses' packages. */
     @Test
     void theExamplesAskForTheTestedVersions() throws IOException {

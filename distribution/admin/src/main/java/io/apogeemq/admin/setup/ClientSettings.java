@@ -63,7 +63,7 @@ record ClientSettings(ClusterPlan plan, SharedNames shared) {
                         plan.nameServers(),
                         grpcEndpoints(),
                         grpcEndpoint(),
-                        advice(),
+                        advice() + adviceForNodeJs(),
                         nameServersInGo())
                 .strip();
     }
@@ -82,6 +82,12 @@ record ClientSettings(ClusterPlan plan, SharedNames shared) {
     /** That client takes a host name only behind "http://", although it speaks no HTTP there. */
     private String nameServersInGo() {
         return "\"http://" + plan.nameServers().replace(";", "\", \"http://") + '"';
+    }
+
+    private String adviceForNodeJs() {
+        return host().matches("[\\d.]+|\\[.*")
+                ? "\nNode.js 26 refuses TLS to an IP address, so it needs a host name as --sharedName."
+                : "";
     }
 
     private String advice() {

@@ -111,6 +111,14 @@ class InitClusterTest {
     }
 
     @Test
+    void saysThatNodeJsNeedsAName() {
+        CommandLineRun run = init(folder.resolve("cluster"), "--nodes", "127.0.0.1");
+
+        assertTrue(run.out().contains("Node.js 26 refuses"), run::toString);
+        assertFalse(first.out().contains("Node.js 26"), first.out());
+    }
+
+    @Test
     void withoutASharedNameNoSdkIsGivenAListOfNames() {
         assertTrue(first.out().contains(".setEndpoints(\"1-mq.example:8081\")"), first.out());
         assertTrue(first.out().contains("renewCertificates --sharedName"), first.out());
