@@ -1,5 +1,6 @@
 package io.apogeemq.admin;
 
+import io.apogeemq.admin.operation.GroupEdit;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.json.JsonOut;
 import java.util.function.Predicate;
@@ -33,6 +34,17 @@ public enum Existence {
     public static void noteCreated(Invocation call, String kind, String name) {
         String place = call.arguments().text("brokerAddr").map(it -> " on " + it).orElse("");
         call.warn("note: %s '%s' is new%s, and was created".formatted(kind, name, place));
+    }
+
+    /** Call before a change that may create its group on the way, and run the result after it. */
+    public static Runnable noteOfNewGroup(Invocation call, Targets servers, String group) {
+        Predicate<String> hasIt = it -> GroupEdit.exists(call.admin(), it, group);
+        boolean wasAbsent = on(servers, hasIt) == ABSENT;
+        return () -> {
+            if (wasAbsent && on(servers, hasIt) == PRESENT) {
+                noteCreated(call, "group", group);
+            }
+        };
     }
 
     /** @param what follows the words "there was no" */

@@ -47,6 +47,19 @@ class UnmeantChangesTest {
     }
 
     @Test
+    void aGroupThatIsCreatedOnTheWayIsCalledNew() {
+        cluster.done("updateTopic -c DefaultCluster -t cloned");
+        cluster.done("updateSubGroup -c DefaultCluster -g model");
+        cluster.done("resetOffsetByTime -g model -t cloned -s 0");
+        String clone = "cloneGroupOffset -s model -d copy -t cloned";
+
+        assertEquals("", cluster.run(clone + " --dryRun").err());
+        cluster.assertFails(0, "group 'copy' is new", clone);
+        assertEquals("", cluster.run(clone).err());
+        assertNewOnce("group 'poping'", "setConsumeMode -g poping -t cloned -m POP");
+    }
+
+    @Test
     void whatIsRefusedOrOnlySpreadsIsNotCalledNew() {
         String first = cluster.address("broker-a");
         for (String update : List.of("updateTopic -t spread", "updateSubGroup -g spread")) {

@@ -3,6 +3,7 @@ package io.apogeemq.admin.group;
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Existence;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
@@ -48,6 +49,7 @@ public final class CloneGroupOffset {
         }
         Backlog backlog = call.admin().backlog();
         Targets brokers = Targets.ofTopic(call, header.topic(), Optional.empty(), IfMissing.REFUSE);
+        Runnable note = Existence.noteOfNewGroup(call, brokers, header.destGroup());
         List<String> silent = new ArrayList<>();
         MoveReport report =
                 MoveReport.collect(
@@ -63,6 +65,7 @@ public final class CloneGroupOffset {
                             return moves.orElse(List.of());
                         },
                         address -> backlog.previewClone(address, header));
+        note.run();
         call.answer(report, report::print);
         for (String address : silent) {
             call.warn(

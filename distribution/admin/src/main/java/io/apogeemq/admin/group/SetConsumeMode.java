@@ -2,6 +2,7 @@ package io.apogeemq.admin.group;
 
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Existence;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
@@ -48,11 +49,13 @@ public final class SetConsumeMode {
         Targets targets = Targets.of(call);
         RequestMode wanted =
                 arguments.has("popShareQueueNum") ? named : withPresentShare(call, targets, named);
+        Runnable note = Existence.noteOfNewGroup(call, targets, named.consumerGroup());
         targets.each(
                 address -> {
                     call.admin().groups().setConsumeMode(address, wanted);
                     call.line("set consume mode to " + address + " success.");
                 });
+        note.run();
         targets.finish(
                 call,
                 json ->
