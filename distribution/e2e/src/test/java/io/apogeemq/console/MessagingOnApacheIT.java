@@ -237,7 +237,8 @@ class MessagingOnApacheIT {
 
     private static void saysWhatIsMissing(Http http) {
         assertTrue(http.text("/groups").contains("tell only offsets"));
-        assertTrue(http.text("/dlq/billing").contains("You can search and export"));
+        String letters = http.text("/dlq/billing");
+        assertTrue(letters.contains("You can search and export"), letters);
 
         assertEquals(501, http.post("/api/v1/dlq/billing/redrives", "all=true").statusCode());
         assertEquals(501, http.post("/api/v1/dlq/billing/dismiss", "all=true").statusCode());

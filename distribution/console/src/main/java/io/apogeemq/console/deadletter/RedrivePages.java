@@ -19,6 +19,7 @@ import io.apogeemq.http.HttpError;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -159,7 +160,9 @@ public final class RedrivePages {
             followers.execute(
                     () -> {
                         redrive.finish(started);
-                        unfinished.put(group, brokers.failures());
+                        var failures = new HashMap<>(brokers.failures());
+                        failures.keySet().retainAll(started.keySet());
+                        unfinished.put(group, failures);
                     });
         }
     }

@@ -122,6 +122,9 @@ public final class TopicChanges {
                         .withAttributes(attributes);
         // A missing set may have the topic already.
         Lineup all = roster.all().masters().wholeUnless(wanted.partial());
+        if (!wanted.cluster().isEmpty()) {
+            admin.cluster().masters(wanted.cluster()); // an unknown one is not found
+        }
         Lineup masters = Changes.inCluster(call, all, wanted.cluster());
         if (wanted.replicaSets() == ReplicaSets.ONE
                 || (wanted.replicaSets() == ReplicaSets.AUTO && Placement.needsOneSet(typed))) {
