@@ -19,6 +19,7 @@ class OptionWalkTest {
                     "srcGroup",
                     "toGroup",
                     "ignoreGroup",
+                    "messageGroup",
                     "toTopic",
                     "originTopic",
                     "ignoreTopic",

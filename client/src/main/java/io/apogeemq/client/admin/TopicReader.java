@@ -138,13 +138,50 @@ public final class TopicReader {
 
     /** Pulls stored messages from an offset; returns immediately if there are none. */
     public PulledMessages pull(MessageQueue queue, long offset, int maxMessages) {
+        return pull(
+                queue,
+                offset,
+                maxMessages,
+                Integer.MAX_VALUE,
+                SubscriptionData.TAG,
+                SubscriptionData.ALL);
+    }
+
+    /**
+     * The same with a filter. Brokers compare only the hashes of tags.
+     *
+     * @param maxBytes does not hold for the first message
+     * @param filterType {@code TAG} or {@code SQL92}
+     */
+    public PulledMessages pull(
+            MessageQueue queue,
+            long offset,
+            int maxMessages,
+            int maxBytes,
+            String filterType,
+            String filter) {
+        var header =
+                new PullMessageRequestHeader(
+                        group,
+                        topic,
+                        queue.queueId(),
+                        offset,
+                        maxMessages,
+                        PullSysFlag.SUBSCRIPTION,
+                        0,
+                        0,
+                        filter,
+                        0,
+                        filterType,
+                        maxBytes,
+                        -1,
+                        "");
         String what = "a pull of " + words(queue) + " at offset " + offset;
         RemotingCommand response =
                 calls.answer(
                         what,
                         addressOf(queue),
-                        RemotingCommand.request(
-                                RequestCode.PULL_MESSAGE, pullHeader(queue, offset, maxMessages)));
+                        RemotingCommand.request(RequestCode.PULL_MESSAGE, header));
         try {
             return switch (response.code()) {
                 case ResponseCode.SUCCESS ->
@@ -164,24 +201,6 @@ public final class TopicReader {
         } finally {
             response.release();
         }
-    }
-
-    private PullMessageRequestHeader pullHeader(MessageQueue queue, long offset, int maxMessages) {
-        return new PullMessageRequestHeader(
-                group,
-                topic,
-                queue.queueId(),
-                offset,
-                maxMessages,
-                PullSysFlag.SUBSCRIPTION,
-                0,
-                0,
-                SubscriptionData.ALL,
-                0,
-                SubscriptionData.TAG,
-                Integer.MAX_VALUE,
-                -1,
-                "");
     }
 
     /** Our brokers unpack the batches of packed topics for this pull. Apache's don't. */

@@ -18,8 +18,8 @@ public final class HelpText {
                     "consumerProgress",
                     "explainConsumer",
                     "apply",
-                    "sendMessage",
-                    "consumeMessage",
+                    "produce",
+                    "consume",
                     "queryMsgTraceById",
                     "dlqList",
                     "resetOffsetByTime");

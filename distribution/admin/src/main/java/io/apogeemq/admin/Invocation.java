@@ -61,6 +61,7 @@ public final class Invocation implements AutoCloseable {
     private AdminClient admin; // null until first used
     private Fanout fanout = new Fanout();
     private Supplier<List<String>> newSets = List::of;
+    private ByteStreams streams;
     private int exitCode;
 
     Invocation(
@@ -79,6 +80,7 @@ public final class Invocation implements AutoCloseable {
         this.isJson = isJson;
         this.out = requireNonNull(out, "out");
         this.err = requireNonNull(err, "err");
+        this.streams = new ByteStreams(System.in, out);
     }
 
     public Arguments arguments() {
@@ -241,6 +243,14 @@ public final class Invocation implements AutoCloseable {
     /** Standard output, for commands that print progressively. */
     public PrintStream out() {
         return out;
+    }
+
+    public ByteStreams streams() {
+        return streams;
+    }
+
+    void pipeThrough(ByteStreams other) {
+        streams = other;
     }
 
     /** Prints the result as JSON or text. */

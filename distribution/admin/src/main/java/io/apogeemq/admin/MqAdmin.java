@@ -33,6 +33,7 @@ public final class MqAdmin {
     private final PrintStream err;
     private final Map<String, String> environment;
     private Optional<AdminClient> client = Optional.empty();
+    private Optional<ByteStreams> streams = Optional.empty();
 
     private MqAdmin(
             CommandTable table, PrintStream out, PrintStream err, Map<String, String> environment) {
@@ -43,10 +44,10 @@ public final class MqAdmin {
     }
 
     public static void main(String[] args) {
-        PrintStream out = utf8(FileDescriptor.out);
+
         PrintStream err = utf8(FileDescriptor.err);
-        int exitCode = run(args, out, err, System.getenv());
-        out.flush();
+        var streams = new ByteStreams(System.in, new FileOutputStream(FileDescriptor.out));
+        int exitCode = run(args, streams, err, System.getenv());
         err.flush();
         System.exit(exitCode);
     }
@@ -55,6 +56,15 @@ public final class MqAdmin {
     public static int run(
             String[] args, PrintStream out, PrintStream err, Map<String, String> environment) {
         return new MqAdmin(CommandTable.complete(), out, err, environment).run(args);
+    }
+
+    /** The same in a pipe. */
+    static int run(
+            String[] args, ByteStreams streams, PrintStream err, Map<String, String> environment) {
+        var out = new PrintStream(streams.out(), false, StandardCharsets.UTF_8);
+        var program = new MqAdmin(CommandTable.complete(), out, err, environment);
+        program.streams = Optional.of(streams);
+        return program.run(args);
     }
 
     /** The same with the caller's client, for the simulation. */
@@ -139,6 +149,7 @@ public final class MqAdmin {
         try (Invocation call = read(command, options, words)) {
             advised = call::withAdvice;
             client.ifPresent(call::use);
+            streams.ifPresent(call::pipeThrough);
             call.arguments().understoodTimes().forEach(call::warn);
             command.action().accept(call);
             return call.exitCode();

@@ -103,7 +103,7 @@ class ChangeWalkTest {
             standbyRejoin wipeWritePerm addWritePerm updateNamesrvConfig updateKvConfig
             deleteKvConfig electMaster cleanBrokerMetadata addController removeController
             updateControllerConfig migrate archiveAdopt archiveRemove archiveForget archiveRelease
-            copyUser copyAcl copyJobs topicMove brokerDrain sendMessage timerRecall
+            copyUser copyAcl copyJobs topicMove brokerDrain sendMessage timerRecall produce
             resumeCheckHalfMessage queryMsgById queryMsgByUniqueKey addNode removeNode spreadZones
             """;
 
@@ -119,7 +119,7 @@ class ChangeWalkTest {
             archiveStatus getNamesrvConfig getSyncStateSet getControllerMetaData getControllerConfig
             getUser listUser getAcl listAcl explainAccess exportConfigs quotaList consumeMessage
             printMsg printMsgByQueue queryMsgByKey queryMsgByOffset queryMsgTraceById queryCq
-            timerList transactionList dlqList dlqShow status groupList
+            timerList transactionList dlqList dlqShow status groupList consume
             """;
 
     /** As path, blank and form. */
@@ -317,6 +317,8 @@ class ChangeWalkTest {
                         "brokerDrain --ignoreGroup",
                         "brokerDrain --ignoreTopic",
                         "initCluster --sharedName",
+                        "produce --key",
+                        "produce --property",
                         "renewCertificates --sharedName",
                         "topicExpand --brokerName",
                         "topicExpand --ignoreGroup"),

@@ -33,6 +33,11 @@ public final class JsonValue {
         return raw == null;
     }
 
+    /** Whether it is written in quotes. */
+    public boolean isString() {
+        return raw instanceof String;
+    }
+
     /** Whether it is an object. */
     public boolean isObject() {
         return raw instanceof JsonObject;

@@ -72,6 +72,8 @@ import io.apogeemq.admin.metadata.ImportMetadata;
 import io.apogeemq.admin.metadata.UpdateLists;
 import io.apogeemq.admin.migrate.Migrate;
 import io.apogeemq.admin.migrate.MigrateCheck;
+import io.apogeemq.admin.pipe.ConsumeCommand;
+import io.apogeemq.admin.pipe.ProduceCommand;
 import io.apogeemq.admin.salvage.SalvageCommand;
 import io.apogeemq.admin.setup.ChangeNodes;
 import io.apogeemq.admin.setup.InitCluster;
@@ -205,6 +207,8 @@ public final class AllCommands implements CommandList {
                 TopicExpand.command(),
                 TopicMove.command(),
                 BrokerDrain.command(),
+                ProduceCommand.command(),
+                ConsumeCommand.command(),
                 SendMessage.command(),
                 ConsumeMessage.command(),
                 PrintMessages.ofTopic(),

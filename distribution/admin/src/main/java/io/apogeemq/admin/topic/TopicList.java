@@ -2,6 +2,7 @@ package io.apogeemq.admin.topic;
 
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.census.TopicReaders;
 import io.apogeemq.admin.output.TextTable;
@@ -25,12 +26,25 @@ public final class TopicList {
     public static Command command() {
         return Command.named("topicList", Subject.TOPICS)
                 .purpose("list the names of all topics")
-                .flag("c", "clusterModel", "show the cluster and consumer groups of each topic")
-                .examples("", "-c")
+                .with(
+                        OptionTexts.atMostOneOf(
+                                OptionTexts.flag(
+                                        "c",
+                                        "clusterModel",
+                                        "show the cluster and consumer groups of each topic"),
+                                OptionTexts.flag(
+                                        "l",
+                                        "long",
+                                        "a table of your topics, with queues, messages, rate, retention and groups")))
+                .examples("", "--long", "-c")
                 .runs(TopicList::run);
     }
 
     private static void run(Invocation call) {
+        if (call.arguments().has("long")) {
+            TopicTable.print(call);
+            return;
+        }
         SortedSet<String> names = call.admin().topics().names();
         if (call.arguments().has("clusterModel")) {
             printWithGroups(call, names);

@@ -1,0 +1,57 @@
+package io.apogeemq.admin.pipe;
+
+import io.apogeemq.admin.Arguments;
+import io.apogeemq.admin.Command;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.admin.Subject;
+
+/** Prints the messages of a topic, without joining a group. */
+public final class ConsumeCommand {
+    private ConsumeCommand() {}
+
+    public static Command command() {
+        return Command.named("consume", Subject.MESSAGES)
+                .purpose("print a topic's messages, one a line, and move no group's offset")
+                .required("t", "topic", "topic to read")
+                .value(
+                        "last",
+                        "begin with the newest so many messages; 0 with --follow: only new ones")
+                .with(
+                        OptionTexts.time(
+                                null, "since", "begin at this time (default: the oldest message)"))
+                .with(
+                        OptionTexts.atMostOneOf(
+                                OptionTexts.time(
+                                        null,
+                                        "until",
+                                        "end at this time (default: the present end)"),
+                                OptionTexts.flag(
+                                        "f", "follow", "go on with new messages, until Ctrl-C")))
+                .value("count", "end after so many messages")
+                .with(
+                        OptionTexts.atMostOneOf(
+                                OptionTexts.value("tag", "only these tags, such as 'paid || sent'"),
+                                OptionTexts.value(
+                                        "sql",
+                                        "only messages whose properties fulfil this condition")))
+                .flag(null, "bodies", "print only the bodies")
+                .examples(
+                        "-t orders --last 10 --follow",
+                        "-t orders --tag paid --bodies",
+                        "-t orders --since -1h --output json")
+                .runs(ConsumeCommand::run);
+    }
+
+    private static void run(Invocation call) {
+        Arguments arguments = call.arguments();
+        StrictText.requireDecoded(arguments);
+        var printer = new MessagePrinter(call);
+        var tail = new TopicTail(call, MessageSelection.of(arguments), printer);
+        try {
+            tail.print();
+        } finally {
+            printer.flush();
+        }
+    }
+}
