@@ -1,5 +1,6 @@
 package io.apogeemq.compare;
 
+import io.apogeemq.compare.catchup.CatchUp;
 import io.apogeemq.compare.servers.Build;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,13 +32,16 @@ public final class CompareMain {
     }
 
     private static boolean run(Settings settings) throws IOException {
-        if (settings.scenarios().isEmpty()) {
+        if (settings.scenarios().isEmpty() && settings.catchUps().isEmpty()) {
             System.out.print(Settings.usage());
         }
         boolean areValid = true;
         for (Scenario scenario : settings.scenarios()) {
             areValid &= run(scenario, settings);
             drawChart(settings.results());
+        }
+        for (String name : settings.catchUps()) {
+            areValid &= new CatchUp(name, settings).run();
         }
         return areValid;
     }

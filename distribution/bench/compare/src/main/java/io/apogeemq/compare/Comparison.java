@@ -10,6 +10,7 @@ import io.apogeemq.compare.method.Pace;
 import io.apogeemq.compare.method.Result;
 import io.apogeemq.compare.method.Side;
 import io.apogeemq.compare.servers.Build;
+import io.apogeemq.compare.servers.Loads;
 import io.apogeemq.compare.servers.Site;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +37,7 @@ final class Comparison {
         boolean isCluster = scenario.plan().isCluster();
         rounds = settings.rounds().orElse(isCluster ? Method.MIN_ROUNDS : Method.DEFAULT_ROUNDS);
         round = Duration.ofSeconds(settings.seconds().orElse(isCluster ? 10 : 5));
-        loads = new Loads(settings, folder);
+        loads = new Loads(settings.ours(), settings.data(), folder);
     }
 
     /** Returns a report for each rival. That of another distribution of ours comes first. */

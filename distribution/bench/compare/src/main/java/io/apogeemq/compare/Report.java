@@ -1,15 +1,13 @@
 package io.apogeemq.compare;
 
+import static io.apogeemq.compare.method.Figure.number;
+
 import com.alibaba.fastjson2.JSON;
 import io.apogeemq.compare.method.Ratio;
 import io.apogeemq.compare.method.Result;
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.text.DecimalFormat;
-import java.text.DecimalFormatSymbols;
 import java.util.Locale;
 
 /** A result with all that a reader needs to judge it. */
@@ -63,14 +61,5 @@ public record Report(
         return Double.isFinite(ratio.median())
                 ? ratio.verdict().name().toLowerCase(Locale.ROOT)
                 : "none";
-    }
-
-    /** Three significant digits. */
-    static String number(double value) {
-        if (!Double.isFinite(value)) {
-            return "none";
-        }
-        return new DecimalFormat("#,##0.####", DecimalFormatSymbols.getInstance(Locale.ROOT))
-                .format(new BigDecimal(value, new MathContext(3)));
     }
 }

@@ -7,6 +7,7 @@ import io.apogeemq.compare.method.Method.Plan;
 import io.apogeemq.compare.method.Pace;
 import io.apogeemq.compare.method.Side;
 import io.apogeemq.compare.servers.GrpcFloor;
+import io.apogeemq.compare.servers.Loads;
 import io.apogeemq.compare.servers.Product;
 import io.apogeemq.compare.servers.Servers;
 import io.apogeemq.compare.servers.Site;

@@ -1,5 +1,6 @@
 package io.apogeemq.compare;
 
+import io.apogeemq.compare.catchup.CatchUp;
 import io.apogeemq.compare.servers.Build;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.apache.commons.cli.ParseException;
  */
 record Settings(
         List<Scenario> scenarios,
+        List<String> catchUps,
         Build ours,
         Optional<Build> rival,
         boolean hasUsualRival,
@@ -29,7 +31,8 @@ record Settings(
         int warmUpRounds,
         boolean profiles,
         Path data,
-        Path results) {
+        Path results)
+        implements CatchUp.Choices {
     private static final Options OPTIONS =
             new Options()
                     .addOption(
@@ -81,7 +84,12 @@ record Settings(
         CommandLine line = new DefaultParser().parse(OPTIONS, args);
         List<Scenario> known = Scenarios.all(number(line, "rate", 1));
         List<Scenario> chosen = new ArrayList<>();
+        List<String> catchUps = new ArrayList<>();
         for (String name : line.hasOption("help") ? List.<String>of() : line.getArgList()) {
+            if (name.equals(CatchUp.ONE_BROKER) || name.equals(CatchUp.NODES)) {
+                catchUps.add(name);
+                continue;
+            }
             chosen.add(
                     known.stream()
                             .filter(scenario -> scenario.name().equals(name))
@@ -90,6 +98,9 @@ record Settings(
                                     () ->
                                             new ParseException(
                                                     "there is no scenario '" + name + "'")));
+        }
+        if (line.hasOption("profile") && !catchUps.isEmpty()) {
+            throw new ParseException(catchUps.get(0) + " takes no --profile");
         }
         Optional<Build> rival =
                 Optional.ofNullable(line.getOptionValue("rival"))
@@ -106,6 +117,7 @@ record Settings(
         }
         return new Settings(
                 chosen,
+                catchUps,
                 ours,
                 rival.map(
                         it ->
@@ -161,6 +173,10 @@ record Settings(
                                         "  %-18s%s\n"
                                                 .formatted(
                                                         scenario.name(), scenario.description())));
-        return text.toString();
+        return text
+                + """
+                  catch-up          a backlog on a throttled disk, beside Apache, Kafka and a plain read; needs root
+                  catch-up-nodes    the same on three secured nodes with 1 GiB each, with Apache's client and the SDK
+                """;
     }
 }

@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
@@ -61,6 +63,36 @@ final class KafkaClient implements Client {
         return () -> {
             isClosed.set(true);
             thread.join();
+        };
+    }
+
+    static Puller puller(Endpoints endpoints, List<Topic> topics, int partitions) {
+        var bytes = new ByteArrayDeserializer();
+        var consumer =
+                new KafkaConsumer<>(
+                        Map.<String, Object>of("bootstrap.servers", endpoints.servers()),
+                        bytes,
+                        bytes);
+        List<TopicPartition> all =
+                IntStream.range(0, topics.size() * partitions)
+                        .mapToObj(
+                                i ->
+                                        new TopicPartition(
+                                                topics.get(i / partitions).name(), i % partitions))
+                        .toList();
+        consumer.assign(all);
+        consumer.seekToBeginning(all);
+        all.forEach(consumer::position); // connects
+        return new Puller() {
+            @Override
+            public int next() {
+                return consumer.poll(POLL).count();
+            }
+
+            @Override
+            public void close() {
+                consumer.close();
+            }
         };
     }
 

@@ -6,6 +6,8 @@ import java.util.List;
 public enum Library {
     FRAMES("the prepared frames of mqadmin bench, which batch only if the load says so"),
     OURS("our client, which batches concurrent sends"),
+    /** Interleaves the topics in the log, as many independent senders would. */
+    OURS_SINGLY("our client, which sends each message alone"),
     APACHE("Apache's client, which sends each message alone"),
     SDK("Apache's gRPC SDK for Java, which sends each message alone"),
     KAFKA("Kafka's client, which batches concurrent sends, with linger.ms=10"),
@@ -25,7 +27,8 @@ public enum Library {
 
     public Client connect(Endpoints endpoints, List<Topic> topics) throws Exception {
         return switch (this) {
-            case OURS -> new OurClient(endpoints, topics);
+            case OURS -> new OurClient(endpoints, topics, true);
+            case OURS_SINGLY -> new OurClient(endpoints, topics, false);
             case APACHE -> new ApacheClient(endpoints, topics);
             case SDK -> new SdkClient(endpoints, topics);
             case KAFKA -> new KafkaClient(endpoints, topics, 10);

@@ -11,6 +11,7 @@ import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.tls.ClientTls;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -20,7 +21,7 @@ final class OurClient implements Client {
     private final List<Topic> topics;
     private final Producer producer;
 
-    OurClient(Endpoints endpoints, List<Topic> topics) {
+    OurClient(Endpoints endpoints, List<Topic> topics, boolean batches) {
         this.endpoints = endpoints;
         this.topics = topics;
         Producer.Builder builder =
@@ -31,6 +32,11 @@ final class OurClient implements Client {
                         .group("senders");
         if (topics.get(0).kind() == Topic.Kind.ZSTD) {
             builder.batchCompression(CompressionType.ZSTD);
+        }
+        if (!batches) {
+            builder.maxBatch(1, 1 << 18)
+                    .maxInFlight(256, 1 << 24)
+                    .sendTimeout(Duration.ofSeconds(30));
         }
         this.producer = builder.build();
     }

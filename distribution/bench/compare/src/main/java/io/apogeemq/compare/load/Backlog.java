@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /** One thread sends a backlog as fast as it can. Then each group in turn reads it from the page cache. */
@@ -39,9 +40,10 @@ public record Backlog(Topic.Kind kind, Bodies bodies) implements Load {
         Client client = target.connect(contents());
         Supplier<byte[]> source = bodies.source();
         long count = MESSAGES_PER_SECOND_OF_ROUND * target.round().toMillis() / 1000;
+        Topic topic = contents().topics().get(0);
         return pace -> {
             FreePages.touchFor(target.round());
-            Usage sending = send(client, target, source, count);
+            Usage sending = send(client, target, any -> topic, source, count);
             new Linux().settle(); // or the consumers would pay for the flush
             Usage consuming = Usage.NONE;
             for (String group : contents().groups()) {
@@ -60,9 +62,13 @@ public record Backlog(Topic.Kind kind, Bodies bodies) implements Load {
         };
     }
 
-    private Usage send(Client client, Target target, Supplier<byte[]> source, long count)
+    static Usage send(
+            Client client,
+            Target target,
+            IntFunction<Topic> topics,
+            Supplier<byte[]> source,
+            long count)
             throws Exception {
-        Topic topic = contents().topics().get(0);
         AtomicLong acknowledged = new AtomicLong();
         CompletableFuture<Void> all = new CompletableFuture<>();
         Consumer<Throwable> outcome =
@@ -75,7 +81,7 @@ public record Backlog(Topic.Kind kind, Bodies bodies) implements Load {
                 };
         Supplier<Usage> watch = Usage.watch(target.pids());
         for (long i = 0; i < count && !all.isDone(); i++) {
-            client.stream(topic, source.get(), outcome);
+            client.stream(topics.apply((int) i), source.get(), outcome);
         }
         all.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         return watch.get();

@@ -246,7 +246,7 @@ final class TrafficSide implements Side {
         return System.nanoTime();
     }
 
-    private static long awaitTime(long dueNanos) {
+    static long awaitTime(long dueNanos) {
         while (System.nanoTime() - dueNanos < 0) {
             LockSupport.parkNanos(dueNanos - System.nanoTime());
         }

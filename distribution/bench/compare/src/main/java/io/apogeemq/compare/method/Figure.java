@@ -1,11 +1,19 @@
 package io.apogeemq.compare.method;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.text.DecimalFormat;
+import java.text.DecimalFormatSymbols;
+import java.util.Locale;
+
 /** What a round measures. */
 public enum Figure {
     SERVER_CPU("server CPU, µs a message"),
     NET_CPU("server CPU beyond the idle cost, µs a message"),
     CLIENT_CPU("client CPU, µs a message"),
     RATE("messages a second"),
+    DISK_RATE("read from the disk, MB a second"),
+    DISK_BYTES("read from the disk, KB a message"),
     ANSWER_P50("until the answer, p50 ms"),
     ANSWER_P99("until the answer, p99 ms"),
     DELIVERY_P50("from send to consumer, p50 ms"),
@@ -46,5 +54,14 @@ public enum Figure {
                     true;
             default -> false;
         };
+    }
+
+    /** Three significant digits. */
+    public static String number(double value) {
+        if (!Double.isFinite(value)) {
+            return "none";
+        }
+        return new DecimalFormat("#,##0.####", DecimalFormatSymbols.getInstance(Locale.ROOT))
+                .format(new BigDecimal(value, new MathContext(3)));
     }
 }

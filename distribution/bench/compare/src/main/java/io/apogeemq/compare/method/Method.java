@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -109,7 +108,7 @@ public final class Method {
         return figures;
     }
 
-    private static boolean isResting(Sample sample) {
+    public static boolean isResting(Sample sample) {
         return sample.compilerShare() < RESTING_COMPILER_SHARE;
     }
 
@@ -188,16 +187,7 @@ public final class Method {
         private Sample run(String title, Pace pace) throws Exception {
             machine.settle();
             Sample sample = side.round(pace);
-            StringBuilder line = new StringBuilder(title + ", " + pace.title());
-            line.append(": compilers ").append(percent(sample.compilerShare()));
-            new EnumMap<>(sample.figures())
-                    .forEach(
-                            (figure, value) ->
-                                    line.append(
-                                            String.format(
-                                                    Locale.ROOT, ", %s %.3f", figure, value)));
-            sample.faults().forEach(fault -> line.append("; ").append(fault));
-            progress.accept(line.toString());
+            progress.accept(title + ", " + pace.title() + ": " + sample.summary());
             return sample;
         }
 

@@ -37,7 +37,7 @@ public record Ratio(
                 ratios[ratios.length - 1]);
     }
 
-    static double medianOf(double[] values) {
+    public static double medianOf(double[] values) {
         double[] sorted = Arrays.stream(values).sorted().toArray();
         return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }

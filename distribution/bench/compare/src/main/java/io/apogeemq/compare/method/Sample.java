@@ -2,7 +2,9 @@ package io.apogeemq.compare.method;
 
 import java.io.Serializable;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What one side did in one round.
@@ -11,4 +13,16 @@ import java.util.Map;
  * @param faults why the round does not count, such as messages that never arrived
  */
 public record Sample(Map<Figure, Double> figures, double compilerShare, List<String> faults)
-        implements Serializable {}
+        implements Serializable {
+    public String summary() {
+        StringBuilder line =
+                new StringBuilder("compilers " + Math.round(100 * compilerShare) + " %");
+        new TreeMap<>(figures)
+                .forEach(
+                        (figure, value) ->
+                                line.append(
+                                        String.format(Locale.ROOT, ", %s %.3f", figure, value)));
+        faults.forEach(fault -> line.append("; ").append(fault));
+        return line.toString();
+    }
+}

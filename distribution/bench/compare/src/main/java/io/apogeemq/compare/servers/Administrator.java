@@ -150,7 +150,7 @@ record Administrator(
     }
 
     /** No connection stays open during the rounds. */
-    private <T> T ask(Requests<T> requests) throws Exception {
+    <T> T ask(Requests<T> requests) throws Exception {
         try (AdminClient owner =
                 AdminClient.connect(
                         nameServers,
@@ -168,7 +168,7 @@ record Administrator(
         }
     }
 
-    private interface Requests<T> {
+    interface Requests<T> {
         T make(AdminClient admin) throws Exception;
     }
 }

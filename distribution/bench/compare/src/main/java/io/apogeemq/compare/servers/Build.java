@@ -36,7 +36,7 @@ public record Build(Path checkout, Path distribution, Map<String, String> topicA
                 switch (library) {
                     case APACHE -> apache();
                     case SDK -> classPath("e2e/peers/sdk");
-                    case OURS -> ourClient();
+                    case OURS, OURS_SINGLY -> ourClient();
                     default -> List.of();
                 };
         // Apache's client brings another version of Netty.

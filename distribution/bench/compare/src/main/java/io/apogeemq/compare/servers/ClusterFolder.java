@@ -1,6 +1,7 @@
 package io.apogeemq.compare.servers;
 
 import io.apogeemq.common.access.Credentials;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,11 @@ record ClusterFolder(Path path, Credentials administrator) {
                         String.join(",", hosts),
                         "--dir",
                         path.toString()));
+        return read(site);
+    }
+
+    static ClusterFolder read(Site site) throws IOException {
+        Path path = site.path("cluster");
         Properties context = new Properties();
         try (var reader = Files.newBufferedReader(path.resolve("admin/context.conf"))) {
             context.load(reader);

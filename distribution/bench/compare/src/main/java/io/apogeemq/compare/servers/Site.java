@@ -33,6 +33,7 @@ public final class Site implements AutoCloseable {
     private final Path logs;
     private final Map<String, Process> processes = new ConcurrentHashMap<>();
     private final Thread onInterrupt = new Thread(this::clear, "clear-site");
+    private volatile Cgroups cgroups; // null: its processes have the whole machine
 
     /** @param number below {@link #NUMBERS}; it keeps the addresses of the sides apart */
     public Site(Build build, int number, Path parent, Path logs) throws IOException {
@@ -45,6 +46,29 @@ public final class Site implements AutoCloseable {
 
     public Build build() {
         return build;
+    }
+
+    /** Each server and tool that starts from now on gets a group of its own. */
+    public void confineTo(Cgroups limits) {
+        cgroups = limits;
+    }
+
+    /** Takes from the page cache what these confined servers have brought there. */
+    public void evict(List<Long> pids) throws IOException {
+        for (String name : processes.keySet()) {
+            if (pids.contains(processes.get(name).pid())) {
+                evict(name);
+            }
+        }
+    }
+
+    /** The same for a tool that has ended. */
+    public void evict(String name) throws IOException {
+        cgroups.evict(group(name));
+    }
+
+    private String group(String name) {
+        return folder.getFileName() + "-" + name;
     }
 
     Path path(String name) {
@@ -108,7 +132,10 @@ public final class Site implements AutoCloseable {
     long start(String name, List<String> command) throws IOException {
         return start(
                         name,
-                        new ProcessBuilder(command)
+                        new ProcessBuilder(
+                                        cgroups == null
+                                                ? command
+                                                : cgroups.confine(group(name), command))
                                 .redirectErrorStream(true)
                                 .redirectOutput(log(name).toFile()))
                 .pid();
@@ -193,6 +220,9 @@ public final class Site implements AutoCloseable {
         processes.values().forEach(Process::destroyForcibly);
         processes.values().forEach(process -> process.onExit().join());
         delete(folder);
+        if (cgroups != null) {
+            cgroups.remove();
+        }
     }
 
     private static void delete(Path tree) {

@@ -1,7 +1,6 @@
-package io.apogeemq.compare;
+package io.apogeemq.compare.servers;
 
 import io.apogeemq.compare.load.LoadProcess;
-import io.apogeemq.compare.servers.Site;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,30 +12,27 @@ import java.util.Map;
  * The JVMs that run the loads of a comparison. One whose servers have ended serves the next run with
  * the same libraries, so that a client is compiled only once.
  */
-final class Loads implements AutoCloseable {
+public final class Loads implements AutoCloseable {
     /** Standard output carries the samples, so the JVM must not log there. */
     private static final String JVM =
             "-Xms1g -Xmx1g -XX:+AlwaysPreTouch -XX:+UseParallelGC -Xlog:disable";
 
-    private final Settings settings;
+    private final Build build;
+    private final Path data;
     private final Path logs;
     private final List<Site> sites = new ArrayList<>();
     private final Map<List<String>, LoadProcess> latest = new HashMap<>();
 
-    Loads(Settings settings, Path logs) {
-        this.settings = settings;
+    public Loads(Build build, Path data, Path logs) {
+        this.build = build;
+        this.data = data;
         this.logs = logs;
     }
 
-    LoadProcess with(List<String> classPath) throws IOException {
+    public LoadProcess with(List<String> classPath) throws IOException {
         LoadProcess process = latest.get(classPath);
         if (process == null || !process.isFree()) {
-            Site site =
-                    new Site(
-                            settings.ours(),
-                            0,
-                            settings.data(),
-                            logs.resolve("load" + sites.size()));
+            Site site = new Site(build, 0, data, logs.resolve("load" + sites.size()));
             sites.add(site);
             List<String> command = site.java("load", classPath, JVM, LoadProcess.class.getName());
             process = new LoadProcess(site.startPiped("load", command));
