@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * A connection on a Netty channel: decodes frames for the receiver and encodes commands.
  *
  * <p>All frames of one read are handled before their answers are sent together, see {@link
- * #publishThenAnswer}. Commands from other threads pass through a queue that the io thread drains
+ * #publishThenAnswer}. Large answers end that turn early, so that a drain does not hold up the senders.
+ * Commands from other threads pass through a queue that the io thread drains
  * with one flush. Back pressure: while a peer that connected to us has more than {@code
  * maxUnsentBytes} unread, nothing more is read from it; without progress for {@code idleTimeout} it
  * is closed.
@@ -55,6 +56,9 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
 
     /** What may have been read of a frame that waits for memory. */
     private static final int READ_BYTES = 64 * 1024;
+
+    /** Reading and sending so much of the log takes about a millisecond. */
+    private static final int TURN_BYTES = 256 * 1024;
 
     private final Channel channel;
     private final InetSocketAddress remoteAddress;
@@ -77,6 +81,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
     private Object receiverState;
     private boolean handling; // requests, whose answers wait for publishThenAnswer
     private boolean waitsForMemory;
+    private long turnBytes; // of the bodies that wait for publishThenAnswer
     private int pauses;
     private boolean wasPaused; // so complete frames may be left over
     private boolean closed;
@@ -309,6 +314,9 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         if (!command.isResponse()) {
             command.assignOpaque(pendingCalls.nextOpaque());
         }
+        if (handling && accepted) {
+            turnBytes += command.body().readableBytes();
+        }
         out.stage(command);
     }
 
@@ -437,12 +445,15 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         channel.close();
     }
 
-    /** Handles all complete frames, as long as the peer reads its answers. */
+    /** Handles all complete frames, as long as the peer reads its answers and its turn lasts. */
     private void handleReceived() {
         WatchedIoThread.beginStep(channel.eventLoop());
         try {
             RemotingCommand command;
-            while (mayAnswer() && pauses == 0 && (command = received.next()) != null) {
+            while (mayAnswer()
+                    && pauses == 0
+                    && turnBytes < TURN_BYTES
+                    && (command = received.next()) != null) {
                 frames++;
                 WatchedIoThread.beginStep(channel.eventLoop());
                 if (command.isResponse()) {
@@ -465,6 +476,11 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         }
         if (received.lacksMemory() && !waitsForMemory && channel.isActive()) {
             waitForMemory();
+        }
+        if (turnBytes >= TURN_BYTES && pauses == 0 && !received.isEmpty()) {
+            pauseReading();
+            // Ordinary tasks would follow each other without a look at the other sockets.
+            channel.eventLoop().schedule(this::resumeReading, 0, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -500,6 +516,7 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
     private void publishThenAnswer() {
         receiver.publish();
         handling = false;
+        turnBytes = 0;
         out.flush();
     }
 

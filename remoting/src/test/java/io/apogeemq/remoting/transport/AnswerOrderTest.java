@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class AnswerOrderTest {
     private static final int PULL = 1;
     private static final int SEND = 2;
-    private static final int PULLED_BYTES = 3 * 1024 * 1024;
+    private static final int PULLED_BYTES = 6 * 1024 * 1024;
 
     private EventLoops loops;
 
@@ -82,14 +82,14 @@ class AnswerOrderTest {
             peer.connect(listening.localAddress());
             peer.setSoTimeout(20_000);
             ByteBuf requests = Unpooled.buffer();
-            for (int code : new int[] {PULL, PULL, SEND}) {
+            for (int code : new int[] {PULL, SEND}) {
                 new FrameEncoder().encode(RemotingCommand.request(code, fields -> {}), requests);
             }
             peer.getOutputStream().write(requests.array(), 0, requests.readableBytes());
 
             List<Integer> answers = frameLengthsUntilClosed(peer);
 
-            assertEquals(2, answers.size(), "lengths of the answers: " + answers);
+            assertEquals(1, answers.size(), "lengths of the answers: " + answers);
             assertTrue(answers.stream().allMatch(length -> length > PULLED_BYTES));
         } finally {
             listening.close().sync();
