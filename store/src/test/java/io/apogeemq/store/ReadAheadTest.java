@@ -98,6 +98,20 @@ class ReadAheadTest {
     }
 
     @Test
+    void appendsWithoutReadingTheZerosThatWereEvicted() {
+        try (MessageStore store = filled(1)) {
+            int messages = 5_000;
+            numbers(messages).forEach(body -> append(store, "live", 0, body));
+            awaitDispatched(store);
+
+            // The eviction has also taken the pages that were checked last.
+            assertTrue(cache.readsOfWrites <= 16, () -> cache.readsOfWrites + " reads");
+            assertEquals(numbers(messages), bodies(store, "live", 0, 0));
+            assertEquals(numbers(ROUNDS), bodies(store, "dense", 1, 0));
+        }
+    }
+
+    @Test
     void loadsBlocksWhereverTheLogHasLeftTheCache() {
         filled(64 * MIB).close();
         try (MessageStore store = open(64 * MIB)) {
@@ -201,7 +215,7 @@ class ReadAheadTest {
         return IntStream.range(0, count).mapToObj(String::valueOf).toList();
     }
 
-    /** A model of the page cache of the first log file: it holds what the test's thread has read. */
+    /** A model of the page cache of the first log file: it holds what the test's thread has read or written. */
     private static final class PageCache extends ForwardingFiles {
         private final Thread reader = Thread.currentThread();
         final BitSet pages = new BitSet();
@@ -210,6 +224,7 @@ class ReadAheadTest {
         int jumps; // pages fetched from the disk that do not follow a cached one
         long copiedBytes;
         int askedRanges;
+        int readsOfWrites; // of a page that is written in part
 
         PageCache() {
             super(StoreFiles.onDisk());
@@ -224,6 +239,7 @@ class ReadAheadTest {
             jumps = 0;
             copiedBytes = 0;
             askedRanges = 0;
+            readsOfWrites = 0;
         }
 
         @Override
@@ -266,6 +282,19 @@ class ReadAheadTest {
                     copiedBytes += target.remaining();
                 }
                 return super.read(target, position);
+            }
+
+            @Override
+            public void write(ByteBuffer source, long position) throws IOException {
+                if (reader.equals(Thread.currentThread())) {
+                    long end = position + source.remaining();
+                    for (long at = position / PAGE * PAGE; at < end; at += PAGE) {
+                        boolean isWhole = at >= position && at + PAGE <= end;
+                        readsOfWrites += isWhole || pages.get((int) (at / PAGE)) ? 0 : 1;
+                        pages.set((int) (at / PAGE));
+                    }
+                }
+                super.write(source, position);
             }
 
             @Override

@@ -128,7 +128,7 @@ final class LogEnd {
         spare = full;
         MappedFile file = current;
         try {
-            file.write(full.content(), (int) (full.start() - file.firstOffset()));
+            file.append(full.content(), (int) (full.start() - file.firstOffset()));
             writtenOffset = full.end();
         } catch (IOException e) {
             writeFailed = true;
@@ -260,7 +260,7 @@ final class LogEnd {
     private void writeReceived(ByteBuffer bytes, long end) throws IOException {
         MappedFile file = current;
         try {
-            file.write(bytes, (int) (writtenOffset - file.firstOffset()));
+            file.append(bytes, (int) (writtenOffset - file.firstOffset()));
             writtenOffset = end;
         } catch (IOException e) {
             writeFailed = true;

@@ -29,6 +29,9 @@ public final class MappedFile {
      */
     static final int CHUNK_BYTES = 256 * 1024;
 
+    /** An append asks the kernel once about so much of the file. */
+    private static final int CHECKED_BYTES = 64 * 1024;
+
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(CHUNK_BYTES);
 
     private final Path path;
@@ -41,6 +44,7 @@ public final class MappedFile {
     private final MappedSlice.Lease lease = this::release;
     private final ReentrantLock allocationLock = new ReentrantLock();
     private volatile int allocatedEnd; // written under allocationLock
+    private int checkedEnd; // confined to the thread that appends
 
     private MappedFile(Path path, long firstOffset, int fileBytes, StoreFile file, FileMap map) {
         this.path = path;
@@ -148,6 +152,22 @@ public final class MappedFile {
 
     /** Writes at a position below {@link #allocatedEnd}; the map then shows the bytes. */
     public void write(ByteBuffer bytes, int position) throws IOException {
+        file.write(bytes, position);
+    }
+
+    /**
+     * Writes at the end of the log. If the zeros there have left the page cache, they are written again first.
+     * Otherwise the kernel would read each page before it changes a part of it, from a disk that a drain keeps busy.
+     */
+    public void append(ByteBuffer bytes, int position) throws IOException {
+        int end = position + bytes.remaining();
+        if (end > checkedEnd) {
+            checkedEnd = end + Math.min(-end & (CHECKED_BYTES - 1), allocatedEnd - end);
+            int from = Math.max(position, end & -PAGE_BYTES);
+            if (from < checkedEnd && !isCached(from, checkedEnd)) {
+                file.write(ZEROS.slice(0, checkedEnd - from), from);
+            }
+        }
         file.write(bytes, position);
     }
 
