@@ -63,6 +63,29 @@ class ReadAheadTest {
     }
 
     @Test
+    void copiesNoRecordOfAColdBlockThatWasJustLoaded() {
+        try (MessageStore store = filled(1)) {
+            readOnce(store, 0);
+            cache.resetCounts();
+
+            readOnce(store, 32);
+
+            assertEquals(0, cache.copiedBytes);
+        }
+    }
+
+    @Test
+    void distrustsAKernelThatCallsEveryPageCached() {
+        try (MessageStore store = filled(1)) {
+            cache.pages.set(0, 12 * MIB / PAGE);
+
+            readOnce(store, 0);
+
+            assertTrue(store.mayWaitForDisk(store.physicalOffset("dense", 0, 32)));
+        }
+    }
+
+    @Test
     void readsOnlyThePagesOfRecordsThatAreFarApart() {
         try (MessageStore store = filled(1)) {
             assertEquals(numbers(ROUNDS / RARE_EVERY), bodies(store, "rare", 0, 0));

@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
 /**
  * Tells by its age whether a part of the log is in the page cache. What was written in the last seconds is
  * <em>recent</em>, and assumed to be there. What is further from the end than a share of the machine's
- * memory is <em>cold</em>, and assumed not to be. For the rest, readers ask the kernel.
+ * memory is <em>cold</em>, and assumed not to be. For the rest, readers ask the kernel. Once a block has been
+ * loaded, they ask about the cold part too.
  *
  * <p>Threads: any, no locks.
  */
@@ -32,6 +33,7 @@ public final class ColdRead {
     private final LongSupplier writtenOffset;
     private final Clock clock;
     private volatile Ends ends; // any thread; each value is true
+    private volatile boolean hasMissed; // any thread; never reset
 
     public ColdRead(long hotBytes, LongSupplier writtenOffset, Clock clock) {
         this.hotBytes = hotBytes;
@@ -69,10 +71,15 @@ public final class ColdRead {
         return Math.max(byTime, written - Math.min(hotBytes, MAX_RECENT_BYTES));
     }
 
-    /** Whether the kernel has a range of a leased file in memory. Cold ranges are not worth the system call. */
+    /** The kernel has said that a block is not in memory. So it is not one that calls every page cached. */
+    void onMiss() {
+        hasMissed = true;
+    }
+
+    /** Whether the kernel has a range of a leased file in memory. */
     boolean isCached(MappedFile file, long from, long to) {
         long first = file.firstOffset();
-        return !isCold(from)
+        return (hasMissed || !isCold(from))
                 && file.isCached(
                         (int) (from - first), (int) (Math.min(to, file.endOffset()) - first));
     }

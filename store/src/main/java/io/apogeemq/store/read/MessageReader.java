@@ -85,7 +85,7 @@ public final class MessageReader {
         this.steps = steps;
         this.clock = clock;
         this.checks = new RecordChecks(commitLog, coldRead, checksumsFrom);
-        this.readAhead = new ReadAhead(commitLog);
+        this.readAhead = new ReadAhead(commitLog, coldRead);
         this.loadedEntries = new LoadedEntries(clock);
         this.tags = new EntryTags(commitLog, checks);
         this.packed = new PackedRecords(commitLog, checks);

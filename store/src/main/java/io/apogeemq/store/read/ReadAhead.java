@@ -33,6 +33,7 @@ final class ReadAhead {
     private static final int LOCKS = 16;
 
     private final CommitLog commitLog;
+    private final ColdRead coldRead;
     private final ReentrantLock[] locks =
             Stream.generate(ReentrantLock::new).limit(LOCKS).toArray(ReentrantLock[]::new);
     private final ThreadLocal<ByteBuffer> scratch =
@@ -41,7 +42,8 @@ final class ReadAhead {
     /** End of the last block that could not be loaded. A disk may take seconds for each attempt. */
     private volatile long unreadableEnd = -1;
 
-    ReadAhead(CommitLog commitLog) {
+    ReadAhead(CommitLog commitLog, ColdRead coldRead) {
+        this.coldRead = coldRead;
         this.commitLog = commitLog;
     }
 
@@ -73,6 +75,7 @@ final class ReadAhead {
             if (end == unreadableEnd || isCached(file, position, to)) {
                 return end; // the reader of another queue was first
             }
+            coldRead.onMiss();
             if (!file.isReadable(from, to, scratch.get())) {
                 unreadableEnd = end;
             }
