@@ -36,6 +36,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -243,7 +244,13 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     private CompletableFuture<AppendEntriesReplyProto> append(
             RaftServer receiver, AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() == 0) {
-            return receiver.appendEntriesAsync(request);
+            // Without a previous entry, Ratis would commit entry 0 even if it is another leader's.
+            return receiver.appendEntriesAsync(
+                    request.hasPreviousLog()
+                            ? request
+                            : request.toBuilder()
+                                    .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                                    .build());
         }
         if (!isAppending.compareAndSet(false, true)) {
             throw new RequestRefused(

@@ -12,6 +12,7 @@ import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.controller.RaftMessageRequestHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
@@ -38,6 +39,8 @@ import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.util.ProtoUtils;
 
 /** A member of a Raft group with its own port, client and threads. */
 final class RaftMember implements AutoCloseable {
@@ -200,6 +203,21 @@ final class RaftMember implements AutoCloseable {
                             append.getLeaderTerm(),
                             append.getServerRequest().getRequestorId().toStringUtf8()));
         }
+    }
+
+    /** Delivers a call in the name of a leader, through this member's port. */
+    void hear(String leader, AppendEntriesRequestProto.Builder append) {
+        var self = node.division();
+        append.getServerRequestBuilder()
+                .setRequestorId(RaftPeerId.valueOf(leader).toByteString())
+                .setReplyId(self.getId().toByteString())
+                .setRaftGroupId(
+                        ProtoUtils.toRaftGroupIdProtoBuilder(self.getMemberId().getGroupId()));
+        var header = new RaftMessageRequestHeader(RaftCall.APPEND.name(), false, "", "");
+        var request =
+                RemotingCommand.request(
+                        RequestCode.RAFT_MESSAGE, header, append.build().toByteArray());
+        client.call(self.getPeer().getAddress(), request, RaftGroupFixture.LONG).join().release();
     }
 
     /** Calls fail in both directions. */

@@ -17,6 +17,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
@@ -237,6 +240,30 @@ class RaftNodeTest extends RaftGroupFixture {
         var draw = node.division().getClass().getDeclaredMethod("getRandomElectionTimeout");
         draw.setAccessible(true);
         assertTrue(((TimeDuration) draw.invoke(node.division())).toLong(TimeUnit.SECONDS) >= 70);
+    }
+
+    @Test
+    void aHeartbeatDoesNotCommitTheFirstEntryOfAnotherLeader() {
+        choosePorts(3);
+        start("n0");
+        RaftMember member = running.get("n0");
+        var entry =
+                LogEntryProto.newBuilder()
+                        .setTerm(1)
+                        .setMetadataEntry(MetadataProto.getDefaultInstance());
+        member.hear(
+                "n1",
+                AppendEntriesRequestProto.newBuilder()
+                        .setLeaderTerm(1)
+                        .setLeaderCommit(-1)
+                        .addEntries(entry));
+
+        member.hear(
+                "n2", AppendEntriesRequestProto.newBuilder().setLeaderTerm(2).setLeaderCommit(1));
+
+        assertEquals(2, member.node.term());
+        assertEquals(1, member.node.division().getRaftLog().getNextIndex());
+        assertEquals(-1, member.node.division().getRaftLog().getLastCommittedIndex());
     }
 
     @Test
