@@ -75,7 +75,9 @@ only_last_is_broken() {
 }
 
 check_restarts() {
-    if keeps_pods; then
+    if getent hosts "$(host_of "$REPLICAS")" >/dev/null; then
+        mqadmin checkNodes --wait "$WAIT_SECONDS" || refuse "a cluster that is not whole may still need its last pods. Keep replicas as it is."
+    elif keeps_pods; then
         echo "The change restarts no pod."
     elif ! only_last_is_broken && ! mqadmin checkNodes --wait "$WAIT_SECONDS"; then
         probe_pods

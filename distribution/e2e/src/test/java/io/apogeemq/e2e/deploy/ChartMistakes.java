@@ -74,10 +74,20 @@ record ChartMistakes(NodesOnKubernetesIT test, ControlPlane cluster, Kubelet kub
         assertEquals(before, kubelet.running());
     }
 
+    void growBeyondTheMachine() {
+        kubelet.hold("mq-3");
+        test.run(UPGRADE + ",replicas=4");
+        awaitPods(4);
+
+        test.run(UPGRADE);
+
+        assertContains(kubelet.latest("mq-check").log(), "The cluster is whole");
+        test.run("kubectl delete pvc state-mq-3");
+    }
+
     /** Only the last pod restarts. A second rollback would lead to the wrong setting again. */
     void rollBackASettingThatSkippedTheCheck() {
         List<PodSandbox> sound = List.of(kubelet.latest("mq-0"), kubelet.latest("mq-1"));
-        test.run(UPGRADE);
         test.run(UPGRADE + BAD_SETTING + " --no-hooks");
         kubelet.runUntil(
                 () -> kubelet.latest("mq-2").log().contains("'SYNC'"), () -> "mq-2 has not failed");

@@ -135,6 +135,7 @@ class NodesOnKubernetesIT {
         user.installAMisspeltImage();
         mqadmin("sendMessage -t orders -p before-the-slips");
         user.upgradeWithWrongValues();
+        user.growBeyondTheMachine();
         user.rollBackASettingThatSkippedTheCheck();
         user.correctResourcesThatNoMachineHas();
         assertContains(mqadmin("printMsg -t orders"), "before-the-slips");
