@@ -31,6 +31,10 @@ for set in /backups/broker-?; do
         echo "${set##*/} has no finished backup."
     fi
 done
+# Each pod has brought a set. mqstore misses only those of the first three.
+if [ "$sets" -ge 3 ] && [ "$sets" -lt "$REPLICAS" ]; then
+    refuse "only $sets of $REPLICAS replica sets have a backup. To restore without the others' messages, add --set replicas=$sets, and raise it afterwards."
+fi
 if [ "$sets" -gt 3 ]; then
     mqadmin initCluster --nodes "$nodes" --replicaSets "$sets" --dir /tmp/cluster >/dev/null
     cp "/tmp/cluster/$first/plan" "$folder/"

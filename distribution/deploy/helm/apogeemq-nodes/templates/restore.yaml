@@ -21,7 +21,7 @@
 {{- with lookup "v1" "PersistentVolumeClaim" $namespace (printf "state-%s-%d" $name .) }}{{ $claims = append $claims .metadata.name }}{{ end }}
 {{- end }}
 {{- if without $claims $first }}
-{{- fail (printf "nothing was restored, because the nodes' claims may have data. To keep it, install without restore.enabled. To give it up, run: kubectl delete pvc -n %s %s" $namespace (join " " $claims)) }}
+{{- fail (printf "nothing was restored, because the nodes' claims may have data. To keep it, install without restore.enabled. To give it up, make sure that a backup has succeeded, and run: kubectl delete pvc -n %s %s" $namespace (join " " $claims)) }}
 {{- end }}
 
 {{- if not $claims }}
@@ -35,6 +35,7 @@ metadata:
     helm.sh/hook-weight: "1"
     # The default would delete a claim that exists.
     helm.sh/hook-delete-policy: hook-failed
+    argocd.argoproj.io/sync-options: Delete=false,Prune=false
 spec: {{ (include "apogeemq.claim" .Values.storage | fromYamlArray | first).spec | toJson }}
 {{- end }}
 
@@ -78,6 +79,7 @@ spec:
           env:
             - {name: RELEASE, value: {{ quote $name }}}
             - {name: NAMESPACE, value: {{ quote $namespace }}}
+            - {name: REPLICAS, value: {{ quote .Values.replicas }}}
             - {name: UNTIL, value: {{ .Values.restore.until | default "" | quote }}}
             - {name: NODE_CONF, value: {{ include "apogeemq.nodeConf" . | replace "$" "$$" | quote }}}
             {{- include "apogeemq.env" $pod | nindent 12 }}

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Collections;
 import java.util.List;
@@ -60,6 +61,25 @@ class NodesChartIT {
 
         assertEquals(1, helm.awaitExit(Deadline.LONG));
         assertTrue(String.join("\n", helm.err()).contains(advice), helm::toString);
+    }
+
+    /** A full claim leaves such backups. */
+    @Test
+    void aRestoreRefusesToLeaveOutAReplicaSet() throws IOException {
+        String backups = "/var/lib/apogeemq/saved/broker-";
+        for (String file : List.of("a/backup-1", "b/backup-1", "c/backup-1", "d/unfinished")) {
+            STAGE.write("job", backups + file, "");
+        }
+        String script =
+                Files.readString(STAGE.deployFile("helm/" + NODES + "/scripts/restore.sh"))
+                        .replace("/backups/broker-", backups)
+                        .replace("/tmp/", "/var/lib/apogeemq/");
+        String variables = "RELEASE=mq NAMESPACE=shop NODE_CONF=nodes=a,b,c REPLICAS=4\n";
+
+        OsProcess job = STAGE.finish("sh", "-c", variables + STAGE.on("job", script));
+
+        assertEquals(1, job.awaitExit(Deadline.LONG));
+        assertTrue(String.join("\n", job.out()).contains("--set replicas=3"), job::toString);
     }
 
     /** An upgrade with {@code --reuse-values} lacks the values that are newer than the release. */
