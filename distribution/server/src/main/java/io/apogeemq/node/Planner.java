@@ -111,6 +111,11 @@ public final class Planner {
         if (controllers.size() != voters.size()) {
             throw new IllegalArgumentException("the controllers are moving; try again in a moment");
         }
+        // In the middle of their move there are more than three. The newest leave again.
+        voters.stream()
+                .sorted(Comparator.comparingInt(id -> Integer.parseInt(id.substring(1))))
+                .skip(COPIES)
+                .forEach(controllers.values()::remove);
         // The member that joined last is the last of its list. A single node stays one.
         int copies = Math.min(COPIES, controllers.size());
         List<ReplicaSet> sets =

@@ -122,6 +122,22 @@ class PlanTest {
     }
 
     @Test
+    void aStopInTheMiddleOfTheirMoveLeavesThreeControllers() {
+        assertEquals(Set.of("n0", "n1", "n2"), votersAfterAStopAt("n0", "n1", "n2", "n3"));
+        assertEquals(Set.of("n0", "n1", "n2"), votersAfterAStopAt("n0", "n1", "n2", "n3", "n4"));
+        assertEquals(Set.of("n1", "n2", "n3"), votersAfterAStopAt("n1", "n2", "n3", "n4"));
+    }
+
+    private static Set<String> votersAfterAStopAt(String... voters) {
+        var cluster = new ModelCluster(5, 1);
+        cluster.plan = Planner.remove(cluster.plan, names(1, 2), Zones.NONE);
+        cluster.play(1);
+        cluster.voters = Set.of(voters);
+        cluster.reaches(Planner.stop(cluster.plan, cluster.voters));
+        return cluster.voters;
+    }
+
+    @Test
     void aSingleNodeStaysOneIfTheStopIsRepeated() {
         var cluster = new ModelCluster(1, 1);
         Plan stopped =
