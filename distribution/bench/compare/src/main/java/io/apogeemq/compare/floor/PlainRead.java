@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /** The floor of a drain. It reads a file that is not cached, and prints how many bytes and single pages it got a second. */
 public final class PlainRead {
-    private static final long NANOS = 2_000_000_000L;
+    private static final int GAP_BYTES = 16 * 1024;
     private static final int STEP_BYTES = 64 * 1024;
     private static final int PAGE_BYTES = 4096;
 
@@ -16,23 +16,32 @@ public final class PlainRead {
     /** @param args the file, and how many of its bytes were written */
     public static void main(String[] args) throws IOException {
         try (FileChannel file = FileChannel.open(Path.of(args[0]))) {
-            long steps = Math.min(file.size(), Long.parseLong(args[1])) / 2 / STEP_BYTES;
-            double bytes = STEP_BYTES * readsPerSecond(file, 0, steps, STEP_BYTES, STEP_BYTES);
-            // Backwards through the other half, so that the kernel reads nothing ahead.
+            // The throttle allows a burst at first, so each part should last about as long as its
+            // drain.
+            long eighth =
+                    Math.min(file.size(), Long.parseLong(args[1])) / 8 / STEP_BYTES * STEP_BYTES;
+            // Backwards, so that the kernel reads nothing ahead.
             double pages =
                     readsPerSecond(
-                            file, (2 * steps - 1) * STEP_BYTES, steps, -STEP_BYTES, PAGE_BYTES);
+                            file,
+                            8 * eighth - GAP_BYTES,
+                            eighth / GAP_BYTES,
+                            -GAP_BYTES,
+                            PAGE_BYTES);
+            double bytes =
+                    STEP_BYTES
+                            * readsPerSecond(
+                                    file, 0, 7 * eighth / STEP_BYTES, STEP_BYTES, STEP_BYTES);
             System.out.println(bytes + " " + pages);
         }
     }
 
     private static double readsPerSecond(
-            FileChannel file, long from, long most, int stride, int bytes) throws IOException {
+            FileChannel file, long from, long reads, int stride, int bytes) throws IOException {
         ByteBuffer buffer = ByteBuffer.allocateDirect(bytes);
         long start = System.nanoTime();
-        long reads = 0;
-        while (reads < most && System.nanoTime() - start < NANOS) {
-            file.read(buffer.clear(), from + reads++ * stride);
+        for (long i = 0; i < reads; i++) {
+            file.read(buffer.clear(), from + i * stride);
         }
         return reads * 1e9 / (System.nanoTime() - start);
     }
