@@ -15,6 +15,7 @@ import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.connection.ClientConnections;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -73,8 +74,22 @@ public final class ConsumerExplainer {
     }
 
     public Diagnosis explain(String group) {
-        Findings findings = new Findings();
         var survey = new GroupSurvey(connections, fanout, group, patience);
+        Diagnosis all = diagnose(group, survey, Findings.MAX_PER_KIND);
+        return all.with(fanout.each(all.findings(), survey::withMessage));
+    }
+
+    /** The worst finding of these kinds. It reads at most one message, since many groups are asked at once. */
+    Optional<Finding> worstOf(String group, Set<Kind> kinds) {
+        var survey = new GroupSurvey(connections, fanout, group, patience);
+        return diagnose(group, survey, 0).findings().stream()
+                .filter(it -> kinds.contains(it.kind()))
+                .findFirst()
+                .map(survey::withMessage);
+    }
+
+    private Diagnosis diagnose(String group, GroupSurvey survey, int maxMessages) {
+        Findings findings = new Findings();
         Registry registry =
                 Registry.ask(
                         fanout,
@@ -89,7 +104,7 @@ public final class ConsumerExplainer {
         } else if (group.isBlank()) { // a broker would take it for all groups
             findings.add(NoMember.unknown(group));
         } else {
-            GroupFacts facts = survey.gather(registry);
+            GroupFacts facts = survey.gather(registry, maxMessages);
             CHECKS.forEach(check -> check.run(facts, findings));
             List<String> gone =
                     GoneSets.ask(
@@ -109,8 +124,7 @@ public final class ConsumerExplainer {
                 && isOfNodes(registry)) {
             findings.speakOfNodes();
         }
-        Diagnosis all = findings.diagnosis(connections.nameServers().addresses());
-        return all.with(fanout.each(all.findings(), survey::withMessage));
+        return findings.diagnosis(connections.nameServers().addresses());
     }
 
     private boolean isOfNodes(Registry registry) {

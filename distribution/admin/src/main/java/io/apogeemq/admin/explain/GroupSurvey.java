@@ -5,7 +5,6 @@ import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Fact;
 import io.apogeemq.admin.finding.Finding;
-import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Registry;
 import io.apogeemq.admin.lag.GroupRoutes;
 import io.apogeemq.admin.lag.MissingGroup;
@@ -67,7 +66,8 @@ final class GroupSurvey {
         this.patienceMillis = patience.toMillis();
     }
 
-    GroupFacts gather(Registry registry) {
+    /** @param maxMessages how many blocking messages to read; the facts keep their bodies */
+    GroupFacts gather(Registry registry, int maxMessages) {
         Map<String, BrokerNode> onePerName = new LinkedHashMap<>();
         registry.brokers().forEach(it -> onePerName.putIfAbsent(it.brokerName(), it));
         List<BrokerView> all = fanout.each(List.copyOf(onePerName.values()), this::view);
@@ -75,7 +75,7 @@ final class GroupSurvey {
         List<BrokerView> brokers = overWholeRoutes(concerned(all, routes.values()));
         Map<String, Asked<ConsumerRunningInfo>> reports = reports(brokers);
         List<StalledQueue> stalls =
-                withMessages(new StallCauses(brokers, reports, patienceMillis).all());
+                withMessages(new StallCauses(brokers, reports, patienceMillis).all(), maxMessages);
         return new GroupFacts(
                 group,
                 patienceMillis,
@@ -258,11 +258,11 @@ final class GroupSurvey {
         return reports;
     }
 
-    private List<StalledQueue> withMessages(List<StalledQueue> stalls) {
+    private List<StalledQueue> withMessages(List<StalledQueue> stalls, int maxMessages) {
         List<StalledQueue> blocked =
                 stalls.stream()
                         .filter(it -> it.cause() == StalledQueue.Cause.BLOCKED)
-                        .limit(Findings.MAX_PER_KIND)
+                        .limit(maxMessages)
                         .toList();
         Map<MessageQueue, StalledQueue> found = new HashMap<>();
         fanout.each(blocked, it -> it.at(message(it))).forEach(it -> found.put(it.queue(), it));

@@ -41,9 +41,8 @@ public record StalledGroups(AdminClient admin, Fanout fanout) implements UnaryOp
 
     private Finding explained(Finding stall) {
         var explainer = new ConsumerExplainer(admin, fanout, ConsumerExplainer.DEFAULT_PATIENCE);
-        return explainer.explain(stall.about().group()).findings().stream()
-                .filter(it -> CAUSES.contains(it.kind()))
-                .findFirst()
+        return explainer
+                .worstOf(stall.about().group(), CAUSES)
                 .map(cause -> withCause(stall, cause))
                 .orElse(stall);
     }

@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,7 +86,48 @@ class BlockedQueueTest {
         }
     }
 
-    private void assertAllSay(String severity) {
+    @Test
+    void doctorReadsOneMessageHoweverManyQueuesAreBlocked() {
+        patient.createTopic("Mails", 1);
+        patient.send("Mails", 1);
+        var hanging = new AtomicInteger();
+        var release = new CompletableFuture<ConsumeResult>();
+        try {
+            patient.start(
+                    patient.member("G")
+                            .subscribe("Orders")
+                            .subscribe("Mails")
+                            .orderly(
+                                    message -> {
+                                        hanging.incrementAndGet();
+                                        return release.join();
+                                    }));
+            Deadline.await(() -> hanging.get() == 2, () -> hanging + " queues are blocked");
+            awaitStall();
+            var read = new AtomicLong();
+
+            // On a busy machine, a run may miss an answer.
+            Deadline.await(
+                    () -> {
+                        long before = delivered();
+                        servers.skip(Duration.ofSeconds(1));
+                        String out = patient.run("doctor").out();
+                        read.set(delivered() - before);
+                        return out.contains("waits for the message") && read.get() == 1;
+                    },
+                    () -> "doctor has read " + read + " messages");
+        } finally {
+            release.complete(ConsumeResult.SUCCESS);
+        }
+    }
+
+    private long delivered() {
+        var cluster = patient.admin().cluster();
+        String address = cluster.brokers().get(0).address();
+        return Long.parseLong(cluster.brokerStatus(address).get("msgGetTotalTodayNow"));
+    }
+
+    private void awaitStall() {
         // The broker measures a stall from its first look, and a commit starts it anew.
         Deadline.await(
                 () -> {
@@ -92,6 +135,10 @@ class BlockedQueueTest {
                     return patient.run("doctor").out().contains("stands still");
                 },
                 () -> patient.run("doctor").out());
+    }
+
+    private void assertAllSay(String severity) {
+        awaitStall();
         try (var console = Console.start(ConsoleConfig.onLoopback(0), servers.nameServers())) {
             var http = new Http(console.url());
             for (String path : List.of("/", "/groups/G/explanation")) {
