@@ -18,6 +18,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -166,11 +168,16 @@ class ConsumeCommandTest {
     }
 
     @Test
-    void aClosedPipeIsNoErrorButAFullDiskIs() {
+    void aClosedPipeIsNoErrorButAFullDiskIs() throws IOException {
         create("cut");
         send(1, 1, "cut");
 
         assertEquals(new CommandLineRun(0, "", ""), printFailing("Broken pipe"));
+        Pipe pipe = Pipe.open(); // its error is in the system's language
+        try (OutputStream out = Channels.newOutputStream(pipe.sink())) {
+            pipe.source().close();
+            assertEquals(new CommandLineRun(0, "", ""), printTo(out));
+        }
         assertEquals(
                 List.of("consume: cannot write the output: No space left on device"),
                 printFailing("No space left on device").errLines());
@@ -184,6 +191,10 @@ class ConsumeCommandTest {
                         throw new IOException(reason);
                     }
                 };
+        return printTo(out);
+    }
+
+    private static CommandLineRun printTo(OutputStream out) {
         return new PipedCommand(
                         Map.of("NAMESRV_ADDR", cluster.nameServer()),
                         InputStream.nullInputStream(),

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.nio.channels.Pipe;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.util.HexFormat;
@@ -90,8 +91,23 @@ final class MessagePrinter {
     /** Java tells a closed pipe from a full disk only by its text. */
     private void closeAfter(IOException failure) {
         isClosed = true;
-        if (!String.valueOf(failure.getMessage()).matches("(?i).*(pipe|connection reset).*")) {
-            throw new CommandFailed("cannot write the output: " + failure.getMessage());
+        String text = String.valueOf(failure.getMessage());
+        if (!text.matches("(?i).*(pipe|connection reset).*") && !meansClosedPipe(text)) {
+            throw new CommandFailed("cannot write the output: " + text);
+        }
+    }
+
+    /** The system translates its errors, so this provokes one to compare with. */
+    private static boolean meansClosedPipe(String text) {
+        try {
+            Pipe pipe = Pipe.open();
+            try (Pipe.SinkChannel sink = pipe.sink()) {
+                pipe.source().close();
+                sink.write(ByteBuffer.allocate(1));
+            }
+            return false;
+        } catch (IOException e) {
+            return text.equals(e.getMessage());
         }
     }
 

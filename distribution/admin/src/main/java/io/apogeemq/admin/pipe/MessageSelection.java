@@ -27,18 +27,25 @@ record MessageSelection(
         if (since > until) {
             throw new UsageProblem("--since is later than --until");
         }
+        long last = arguments.longOr("last", 0, 0, Integer.MAX_VALUE);
+        boolean beginsAtEnd = isEnd(arguments, "since");
         return new MessageSelection(
                 arguments.require("topic"),
                 arguments.has("tag")
                         ? TagExpression.parse(arguments.require("tag"))
                         : TagExpression.ALL,
                 arguments.text("sql").map(any -> arguments.require("sql")),
-                since,
-                until,
-                arguments.has("last")
-                        ? OptionalLong.of(arguments.longOr("last", 0, 0, Integer.MAX_VALUE))
+                beginsAtEnd ? 0 : since,
+                isEnd(arguments, "until") ? Long.MAX_VALUE : until,
+                beginsAtEnd || arguments.has("last")
+                        ? OptionalLong.of(beginsAtEnd ? 0 : last)
                         : OptionalLong.empty(),
                 arguments.has("follow"));
+    }
+
+    /** The present time would miss messages of a broker whose clock differs. */
+    private static boolean isEnd(Arguments arguments, String option) {
+        return arguments.text(option).orElse("").matches("(?i)latest|-1");
     }
 
     /** RocketMQ's -1 stands for the end of the queues. */
