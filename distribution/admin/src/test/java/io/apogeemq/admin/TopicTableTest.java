@@ -63,7 +63,7 @@ class TopicTableTest {
 
             cluster.stopSecond();
             cluster.assertFails(0, "replica set 'broker-b' is down", "topicList --long");
-            cluster.assertFails(0, "replica set 'broker-b' is down", "consume -t shop%orders");
+            cluster.assertFails(1, "replica set 'broker-b' is down", "consume -t shop%orders");
         }
     }
 

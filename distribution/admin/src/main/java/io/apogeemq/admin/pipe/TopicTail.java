@@ -106,6 +106,9 @@ final class TopicTail {
                         call.admin().cluster().brokers(),
                         any -> true)) {
             call.warn("warning: messages may be missing: replica set '" + set + "' is down");
+            if (!selection.follows()) {
+                call.exitWith(1); // or a piped copy would look complete
+            }
         }
     }
 

@@ -57,7 +57,7 @@ final class WindowSender implements AutoCloseable {
 
     private record Line(long number, Message message, String id) {}
 
-    private record Failure(long line, String reason) {}
+    private record Failure(long line, String reason, boolean mayBeStored) {}
 
     private final Invocation call;
     private final String topic;
@@ -146,7 +146,11 @@ final class WindowSender implements AutoCloseable {
         }
         if (!failures.isEmpty()) {
             Failure first = Collections.min(failures, Comparator.comparingLong(Failure::line));
-            throw stopAt(first.line, first.reason);
+            String doubt =
+                    failures.stream().anyMatch(Failure::mayBeStored)
+                            ? "; lines from there on may be stored without a confirmation"
+                            : "";
+            throw stopAt(first.line, first.reason + doubt);
         }
     }
 
@@ -183,11 +187,7 @@ final class WindowSender implements AutoCloseable {
                 }
             }
             if (!mayPass || !waitAfter(problem, attempt)) {
-                String doubt =
-                        mayBeStored
-                                ? "; lines from there on may be stored without a confirmation"
-                                : "";
-                return Optional.of(new Failure(lines.get(0).number, problem + doubt));
+                return Optional.of(new Failure(lines.get(0).number, problem, mayBeStored));
             }
         }
     }
