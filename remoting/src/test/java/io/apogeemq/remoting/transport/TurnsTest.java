@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.transport;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -62,6 +63,7 @@ class TurnsTest {
             peer.connect(listening.localAddress());
             peer.setSoTimeout(20_000);
             pullAtOnce(peer, 0);
+            await().until(() -> handled.size() == 2 * PULLS); // or the turns of both would add up
             pullAtOnce(peer, PULLS); // the connection is read again
             listening.close().sync();
         }
