@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param ofBroker its {@code fileReservedTime}; empty if the user may not see that
  */
 public record TopicRetentions(Map<String, Duration> byTopic, Optional<Duration> ofBroker) {
-    private static final String SETTING = "fileReservedTime";
+    private static final String SETTING = RetentionKeys.FILE_RESERVED_TIME.name();
 
     /** Takes two requests, however many topics there are. */
     public static TopicRetentions ask(AdminClient admin, String address) {

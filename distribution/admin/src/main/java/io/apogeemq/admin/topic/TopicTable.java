@@ -45,13 +45,12 @@ final class TopicTable {
         Map<String, String> addressBySet = new TreeMap<>();
         brokers.forEach(it -> addressBySet.putIfAbsent(it.brokerName(), it.address()));
         AdminClient admin = call.admin();
-        Function<String, Asked<List<Part>>> question =
-                it -> Asked.of(it, () -> partsAt(admin, it, system));
+        List<String> addresses = List.copyOf(addressBySet.values());
 
         SortedMap<String, List<Part>> topics = new TreeMap<>();
         List<String> problems = new ArrayList<>();
         for (Asked<List<Part>> set :
-                call.fanout().each(List.copyOf(addressBySet.values()), question)) {
+                Asked.each(call.fanout(), addresses, it -> it, it -> partsAt(admin, it, system))) {
             if (set.answer().isEmpty()) {
                 problems.add("the topics of '" + set.server() + "' are missing: " + set.problem());
             }
