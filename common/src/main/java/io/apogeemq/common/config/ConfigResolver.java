@@ -285,7 +285,7 @@ public final class ConfigResolver {
             return Optional.of("; if the line is a comment, begin it with '#'");
         }
         if (!name(given).equals(given.key)) {
-            return Optional.of("; write an ASCII '=' behind it");
+            return Optional.of("; write an ASCII '=' after it");
         }
         Optional<ConfigKey> critical = schema.nearlyCritical(given.key);
         return schema.keyOfArgument(given.key)

@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  *
  * <pre>
  * reported ──▶ pending ──▶ repaired: the next read succeeds
- *                 └──────▶ lost: readers go on behind it, and the repair is tried again now and then
+ *                 └──────▶ lost: readers go on after it, and the repair is tried again now and then
  * </pre>
  *
  * <p>Threads: any reports, without waiting; the thread {@code repair} settles the reports.

@@ -405,7 +405,7 @@ public final class LogRepairs implements AutoCloseable {
         for (LogSpan lost : left) {
             if (reports.behindLost(lost.from()) == lost.from()) {
                 log.error(
-                        "the log is damaged and can't be repaired, readers go on behind it from={} to={} why={}",
+                        "the log is damaged and can't be repaired, readers go on after it from={} to={} why={}",
                         lost.from(),
                         lost.to(),
                         reason);

@@ -76,8 +76,8 @@ final class Parser {
             case NAME ->
                     next.text().equalsIgnoreCase("LIKE")
                             ? "; use STARTSWITH, ENDSWITH or CONTAINS"
-                            : " behind a complete condition";
-            default -> " behind a complete condition";
+                            : " after a complete condition";
+            default -> " after a complete condition";
         };
     }
 
@@ -194,7 +194,7 @@ final class Parser {
                             operator.index(),
                             "unexpected "
                                     + operator
-                                    + "; NOT behind a value needs BETWEEN, IN, CONTAINS, STARTSWITH"
+                                    + "; NOT after a value needs BETWEEN, IN, CONTAINS, STARTSWITH"
                                     + " or ENDSWITH");
         };
     }

@@ -207,7 +207,7 @@ public final class TopicDivert {
                                         queues,
                                         order.targetGroup(),
                                         planned.brokerNames()),
-                        "move group '%s' behind its backlog, and start the copy jobs"
+                        "move group '%s' past its backlog, and start the copy jobs"
                                 .formatted(group),
                         "copy %d messages, %s".formatted(planned.remaining(), rate)),
                 List.of(

@@ -122,7 +122,7 @@ record ExpansionGoal(
         String last = present.lastKey();
         if (changes.size() > 1 || changes.firstKey().compareTo(last) < 0) {
             throw refused(
-                    "with --keepOrder only one broker may get queues: '%s', or a new one whose name sorts behind it; name it with -b"
+                    "with --keepOrder only one broker may get queues: '%s', or a new one whose name sorts after it; name it with -b"
                             .formatted(last));
         }
         Optional<String> obstacle =

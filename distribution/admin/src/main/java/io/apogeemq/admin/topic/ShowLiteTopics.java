@@ -30,7 +30,7 @@ public final class ShowLiteTopics {
                 .required("t", "topic", "name of the parent topic")
                 .value("p", "prefix", "only names that begin with this")
                 .value("g", "groupName", "count only the lag and the subscribers of this group")
-                .value("after", "begin behind this name, for the next page")
+                .value("after", "begin after this name, for the next page")
                 .value(
                         "m",
                         "maxNum",

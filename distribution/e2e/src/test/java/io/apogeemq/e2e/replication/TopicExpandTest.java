@@ -118,7 +118,7 @@ class TopicExpandTest extends TwoBrokerFixture {
         cluster.assertRefused("topicExpand -t Orders -b b,c", "broker 'c' is down");
         cluster.assertRefused("topicExpand -t Orders -q 3 --keepOrder", "use -q 4, -q 6");
         cluster.assertRefused("topicExpand -t Orders -q 4 -b a,b --keepOrder", "only one broker");
-        cluster.assertRefused("topicExpand -t Late -b a --keepOrder", "sorts behind");
+        cluster.assertRefused("topicExpand -t Late -b a --keepOrder", "sorts after");
         JsonObject dry =
                 CommandLineRun.json(
                         cluster.watched(
