@@ -23,6 +23,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /**
  * Three nodes of an earlier release are upgraded one at a time and go back, under five applications.
  * Timers fire once and never early, also those that one release has stored and the other delivers.
+ * One replica set has an old log, which each node finds outside the page cache when it starts.
  */
 @EnabledIfSystemProperty(
         named = "upgrade.from",
@@ -30,6 +31,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
         disabledReason = "needs -Dupgrade.from=ARCHIVE of an earlier release")
 @GateOnly
 class NodesUpgradeIT {
+    /** It has fewer than 1,000 timers, since {@code timerList} of 0.7 skips some after those. */
+    private static final int OLD_LOG_MIB = 768;
+
     private final Path folder = Install.folderFor(NodesUpgradeIT.class);
 
     @Test
@@ -45,27 +49,33 @@ class NodesUpgradeIT {
                     new ThreeNodes(folder, desk, ThreeNodes.onLoopback(desk), old)) {
                 nodes.configure(Application.QUICK_CHECKS);
                 nodes.names().forEach(node -> nodes.start(node, old));
-                nodes.mqadmin("checkNodes --wait 180");
+                nodes.awaitWhole();
+                Application.Site site = Application.Site.of(nodes, desk);
+                OldLog log = OldLog.write(nodes, site, folder, OLD_LOG_MIB);
                 nodes.mqadmin("apply -f topics.yaml");
-                traffic.start(
-                        Application.Site.of(nodes, desk).withLongTimers(),
-                        Application.DEFAULT_INTERVAL);
+                traffic.start(site.withLongTimers(), Application.DEFAULT_INTERVAL);
                 traffic.step("old");
                 traffic.playFor(Duration.ofSeconds(10));
-                roll(nodes, Install.shared(), traffic, "up");
+                roll(nodes, Install.shared(), traffic, log, "up");
                 nodes.useToolsOf(Install.shared());
-                roll(nodes, old, traffic, "back");
+                log.assertIsKept();
+                roll(nodes, old, traffic, log, "back");
                 traffic.finish(group -> true);
+                log.assertIsKept();
+                nodes.stopAll();
+                nodes.deleteData();
             }
         }
     }
 
     /** The rolling restart of the manual. */
-    private static void roll(ThreeNodes nodes, Install release, Traffic traffic, String way) {
+    private static void roll(
+            ThreeNodes nodes, Install release, Traffic traffic, OldLog log, String way) {
         for (String node : nodes.names()) {
             nodes.mqadmin("checkNodes --wait 180 --stop " + node);
             traffic.step(way + "-" + node);
             nodes.stop(node);
+            log.evict();
             nodes.start(node, release);
             nodes.mqadmin("checkNodes --wait 240");
         }

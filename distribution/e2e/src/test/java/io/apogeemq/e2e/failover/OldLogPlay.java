@@ -1,7 +1,5 @@
 package io.apogeemq.e2e.failover;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.e2e.Host;
 import io.apogeemq.node.ClusterPlan;
@@ -64,16 +62,11 @@ final class OldLogPlay implements AutoCloseable {
 
     Outcome play() throws IOException {
         setUp();
-        if (mib > 0) {
-            announce("writing " + mib + " MiB");
-            OldLogWriter.run(site, folder, mib);
-            nodes.awaitWhole();
-        }
-        long waiting = waitingTimers();
-        assertTrue(waiting >= mib, "only " + waiting + " timers wait");
-        startCold();
+        announce("writing " + mib + " MiB");
+        OldLog log = OldLog.write(nodes, site, folder, mib);
+        startCold(log);
         traffic.start(site, ROUTE_INTERVAL);
-        evict();
+        log.evict();
         long cached = cachedBytes();
 
         step("kill-" + MASTER, () -> nodes.process(MASTER).kill());
@@ -85,13 +78,7 @@ final class OldLogPlay implements AutoCloseable {
         }
         traffic.finish(group -> true);
 
-        nodes.awaitWhole();
-        assertEquals(waiting, waitingTimers(), "timers that wait");
-        if (mib > 0) {
-            nodes.awaitAnswer("transactionList" + AT_MASTER, 0, OldLogWriter.ABSENT_PRODUCERS);
-            assertKeyIsFound(0);
-            assertKeyIsFound(mib - 1);
-        }
+        log.assertIsKept();
         return new Outcome(steps, traffic.tallyOf(Application.TIMED), cached);
     }
 
@@ -103,23 +90,20 @@ final class OldLogPlay implements AutoCloseable {
         nodes.awaitWhole();
         String prefix = Application.TIMED.prefix();
         nodes.mqadmin("updateTopic -r 1 -w 1 -t " + prefix + "spread");
-        List<String> topics =
-                new ArrayList<>(List.of(prefix + "single", prefix + "delayed", prefix + "halves"));
-        if (mib > 0) {
-            topics.addAll(OldLogWriter.TOPICS);
+        for (String topic : List.of("single", "delayed", "halves")) {
+            nodes.awaitAnswer("updateTopic -r 2 -w 2 -t " + prefix + topic + AT_MASTER, 0);
         }
-        topics.forEach(it -> nodes.awaitAnswer("updateTopic -r 2 -w 2 -t " + it + AT_MASTER, 0));
     }
 
     /**
      * Pages stay in the cache while a process maps them, so the nodes stop. The master starts last: if it led
      * the controllers in only one of two plays, their election would make up the difference.
      */
-    private void startCold() throws IOException {
+    private void startCold(OldLog log) throws IOException {
         announce("stopping");
         nodes.stopAll();
         nodes.shell("find cluster/*/data -type f -exec sync {} +");
-        evict();
+        log.evict();
         announce("starting cold");
         long before = readBytes();
         nodes.start("mq2");
@@ -131,11 +115,6 @@ final class OldLogPlay implements AutoCloseable {
         nodes.bringBack(MASTER);
         nodes.awaitWhole();
         announce("the start has read " + ((readBytes() - before) >> 20) + " MiB");
-    }
-
-    private void evict() {
-        nodes.shell(
-                "find cluster/*/data/broker-a -ignore_readdir_race -type f -size +1M -exec dd if={} iflag=nocache count=0 status=none ';'");
     }
 
     private long cachedBytes() {
@@ -173,23 +152,6 @@ final class OldLogPlay implements AutoCloseable {
     private static long readBytes(long pid) throws IOException {
         String counts = Files.readString(Path.of("/proc/" + pid + "/io"));
         return Long.parseLong(counts.replaceAll("(?s).*read_bytes: (\\d+).*", "$1"));
-    }
-
-    private long waitingTimers() {
-        return nodes.mqadmin("timerList -m 1000000" + AT_MASTER)
-                .lines()
-                .filter(it -> it.contains(OldLogWriter.WAITING))
-                .count();
-    }
-
-    private void assertKeyIsFound(int inMib) {
-        String found =
-                nodes.mqadmin(
-                        "queryMsgByKey -t "
-                                + OldLogWriter.BULK
-                                + " -k "
-                                + OldLogWriter.key(inMib, 0));
-        assertTrue(found.matches("(?s).*\\p{XDigit}{32}.*"), found);
     }
 
     private void announce(String what) {
