@@ -42,6 +42,10 @@ class WriteWaiting {
             transactions.send(named("open").build(), id -> TransactionState.UNKNOWN);
             transactions.send(named("committed").build(), id -> TransactionState.COMMIT);
             transactions.send(named("rolled-back").build(), id -> TransactionState.ROLLBACK);
+            // After so many, an op record sums up which transactions are still open.
+            for (int i = 0; i < 100; i++) {
+                transactions.send(named("later" + i).build(), id -> TransactionState.ROLLBACK);
+            }
             delivered.await();
         }
     }
