@@ -75,15 +75,25 @@ class ReleasedNodesIT {
     @Test
     @Nightly
     void nodesRememberWhoBroadcastAndWhatWasDropped() throws IOException {
+        openGrown("719da4c9", 6, ReleasedNodesIT::assertRemembersBroadcasts);
+    }
+
+    @Test
+    @Nightly
+    void nodesKeepTheirZones() throws IOException {
         openGrown(
-                "719da4c9",
+                "246c7422-nodes",
                 6,
                 nodes -> {
-                    nodes.awaitAnswer(
-                            "consumerProgress -g Screens", 0, "Broadcasting: members keep");
-                    nodes.awaitAnswer(
-                            "queryMsgTraceById --topic News -k heard", 0, "no retry left, dropped");
+                    assertRemembersBroadcasts(nodes);
+                    nodes.awaitAnswer("status", 0, "any one zone may fail");
+                    nodes.mqadmin("checkNodes --wait 180 --stopZone west");
                 });
+    }
+
+    private static void assertRemembersBroadcasts(ThreeNodes nodes) {
+        nodes.awaitAnswer("consumerProgress -g Screens", 0, "Broadcasting: members keep");
+        nodes.awaitAnswer("queryMsgTraceById --topic News -k heard", 0, "no retry left, dropped");
     }
 
     private static void openGrown(String release, int storedEpoch, Consumer<ThreeNodes> commands)

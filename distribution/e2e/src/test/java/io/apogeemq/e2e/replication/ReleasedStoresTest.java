@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stores that earlier releases wrote open with everything in them; see {@code src/test/stores}. */
 @Live
@@ -66,7 +67,12 @@ class ReleasedStoresTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4a1c2a15, :30911, :30921", "eddd2939, :30911, :30921", "2b085aa1, :10711, :10721"})
+    @CsvSource({
+        "4a1c2a15, :30911, :30921",
+        "eddd2939, :30911, :30921",
+        "2b085aa1, :10711, :10721",
+        "246c7422, :10711, :10721"
+    })
     void opensAnElectedGroupWithWaitingMessages(String release, String portOfA, String portOfB)
             throws IOException {
         unpack(release);
@@ -96,15 +102,7 @@ class ReleasedStoresTest {
         assertKeys(master, "%DLQ%Failing", "committed");
         assertEquals(0, group.messages(master, "%RETRY%Failing", 1));
 
-        try (TransactionProducer checker = group.transactions(message -> TransactionState.COMMIT)) {
-            await(checker.group())
-                    .atMost(PATIENCE)
-                    .until(() -> group.messages(master, "Later", 1) > 3);
-        }
-        group.stop("a");
-        group.setTime(writtenMillis + Duration.ofHours(61).toMillis());
-        group.awaitMaster(group.startElected("a", settings()), 0);
-        assertHasDeliveredWhatWaited(group.member("a"));
+        assertDeliversWhatWaits("a");
 
         BrokerServer slave = group.startElected("b", settings());
         group.awaitSuccessor(group.member("a"));
@@ -117,9 +115,24 @@ class ReleasedStoresTest {
         assertEquals(epochs, epochs("b").subList(0, epochs.size()));
     }
 
+    /** The slave takes over before any of them is due. */
     @Test
-    void opensTwoSitesWithTheirArchiveAndLeases() throws IOException {
-        unpack("2b085aa1");
+    void aSlaveDeliversTheTimersOfItsStoredWheel() throws IOException {
+        unpack("246c7422");
+        BrokerServer master = group.startElected("a", settings());
+        group.awaitMaster(master, 0);
+        BrokerServer slave = group.startElected("b", settings());
+        group.awaitSuccessor(master);
+        group.stop("a");
+        group.awaitMaster(slave, 0);
+
+        assertDeliversWhatWaits("b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2b085aa1", "246c7422"})
+    void opensTwoSitesWithTheirArchiveAndLeases(String release) throws IOException {
+        unpack(release);
         String[] ofStandby = settings("standbyOf=" + group.nameServers());
         try (BrokerGroup far = new BrokerGroup(directory);
                 AdminClient admin =
@@ -261,6 +274,20 @@ class ReleasedStoresTest {
         new Traffic(group.nameServers()).send(100, 3);
         await().atMost(PATIENCE).until(() -> group.messages(broker, "Orders", 3) == before + 3);
         group.admin("storeVerify", "-b", broker.address());
+    }
+
+    /** Commits the open transaction, and restarts the master when all timers are due. */
+    private void assertDeliversWhatWaits(String name) {
+        BrokerServer master = group.member(name);
+        try (TransactionProducer checker = group.transactions(message -> TransactionState.COMMIT)) {
+            await(checker.group())
+                    .atMost(PATIENCE)
+                    .until(() -> group.messages(master, "Later", 1) > 3);
+        }
+        group.stop(name);
+        group.setTime(writtenMillis + Duration.ofHours(61).toMillis());
+        group.awaitMaster(group.startElected(name, settings()), 0);
+        assertHasDeliveredWhatWaited(group.member(name));
     }
 
     private void assertHasDeliveredWhatWaited(BrokerServer broker) {
