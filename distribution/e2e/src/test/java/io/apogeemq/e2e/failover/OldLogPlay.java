@@ -1,6 +1,5 @@
 package io.apogeemq.e2e.failover;
 
-
 import io.apogeemq.e2e.Host;
 import io.apogeemq.node.ClusterPlan;
 import java.io.IOException;
