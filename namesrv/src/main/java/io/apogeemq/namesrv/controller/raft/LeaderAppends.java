@@ -112,22 +112,40 @@ final class LeaderAppends {
         }
     }
 
-    /** Otherwise a power cut could leave the longest log to a member that can't stand for election. Ratis tries again. */
+    /** Otherwise the loss of the leader could leave the longest log to a member that can't stand for election. Ratis tries again. */
     private void requireFlushedIfLeaving(AppendEntriesRequestProto request) throws IOException {
+        long known = division.get().getRaftConf().getLogEntryIndex();
+        if (request.getEntriesList().stream()
+                .anyMatch(
+                        it ->
+                                it.getIndex() > known
+                                        && it.getConfigurationEntry().getOldPeersCount() > 0)) {
+            throw new IOException("a change is logged, but Ratis does not know yet who leaves");
+        }
         int count = request.getEntriesCount();
         if (count > 0
                 && !roster.members().containsKey(receiver(request))
                 && roster.others().contains(receiver(request))
-                && request.getEntries(count - 1).getIndex()
-                        > division.get().getRaftLog().getFlushIndex()) {
-            throw new IOException("a leaving member gets only flushed entries");
+                && !isFlushedByMostThatStay(request.getEntries(count - 1).getIndex())) {
+            throw new IOException("a leaving member gets entries only after those that stay");
         }
     }
 
+    private boolean isFlushedByMostThatStay(long index) {
+        Set<String> staying = roster.members().keySet();
+        long others = followersWith(index).stream().filter(staying::contains).count();
+        return index <= division.get().getRaftLog().getFlushIndex()
+                && 2 * (others + 1) > staying.size();
+    }
+
     private boolean isFlushedByOthers(long index) {
+        return roster.isMajority(followersWith(index));
+    }
+
+    private Set<String> followersWith(long index) {
         Set<String> ids = new HashSet<>(followers.keySet());
         ids.removeIf(id -> followers.get(id).getMatchIndex() < index);
-        return roster.isMajority(ids);
+        return ids;
     }
 
     /** Ratis sends no heartbeat while a follower flushes. Slow disks would cost it the lead, and the masters their leases. */

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -38,6 +39,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -257,7 +259,17 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                     ResponseCode.SYSTEM_BUSY, "earlier entries are not flushed yet");
         }
         try {
+            RaftServer.Division self =
+                    receiver.getDivision(
+                            ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
             return receiver.appendEntriesAsync(request)
+                    .thenApply(
+                            reply -> {
+                                if (reply.getResult() == AppendResult.SUCCESS) {
+                                    LoggedMembers.restore(self, request.getEntries(0).getIndex());
+                                }
+                                return reply;
+                            })
                     .whenComplete((reply, failure) -> isAppending.set(false));
         } catch (IOException | RuntimeException e) {
             isAppending.set(false);

@@ -1,6 +1,7 @@
 package io.apogeemq.namesrv.controller.raft;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -10,19 +11,19 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.junit.jupiter.api.BeforeEach;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
 
-/** One of two members is removed. Until that is committed, no leader can be elected without it. */
+/** A member is removed. Until that is committed, the next leader may need its vote. */
 @Live
 class InterruptedRemovalTest extends RaftGroupFixture {
     private String first; // the leader at the start
     private String second;
 
-    @BeforeEach
-    void startTwo() {
-        choosePorts(2);
+    private void startGroupOf(int size) {
+        choosePorts(size);
         peers.keySet().forEach(this::start);
         commit("a");
         awaitVoters();
@@ -32,6 +33,7 @@ class InterruptedRemovalTest extends RaftGroupFixture {
 
     @Test
     void bothRestartWhenOnlyOneHasLoggedTheRemovalOfTheLeader() {
+        startGroupOf(2);
         var logged =
                 CompletableFuture.anyOf(
                         running.get(first).withhold((to, entry) -> beginsChange(entry)),
@@ -46,6 +48,7 @@ class InterruptedRemovalTest extends RaftGroupFixture {
 
     @Test
     void theLeavingMemberWaitsForALeaderThatRestarts() {
+        startGroupOf(2);
         RaftNode leaving = running.get(second).node;
         running.get(first).lose(to -> false, to -> leaving.members().size() == 1);
         askToRemove(second, () -> leaving.members().size() == 1);
@@ -63,9 +66,15 @@ class InterruptedRemovalTest extends RaftGroupFixture {
     @Test
     @GateOnly
     void theLeavingMemberGetsNoRemovalThatTheLeaderHasNotFlushed() {
+        startGroupOf(2);
         RaftNode leaving = running.get(second).node;
         RaftMember staying = running.get(first);
-        staying.holdFlushesWhile(() -> staying.node.members().size() == 1);
+        // Ratis logs a change before it knows the new members.
+        RaftLog log = staying.node.division().getRaftLog();
+        staying.holdFlushesWhile(
+                () ->
+                        beginsChange(assertDoesNotThrow(() -> log.get(log.getNextIndex() - 1)))
+                                || staying.node.members().size() == 1);
         askToRemove(second, () -> staying.node.members().size() == 1);
 
         await().during(Duration.ofSeconds(1))
@@ -74,6 +83,27 @@ class InterruptedRemovalTest extends RaftGroupFixture {
 
         staying.holdFlushesWhile(() -> false);
         awaitOnly(first);
+    }
+
+    @Test
+    @GateOnly
+    void threeOfFourElectWhenTheRemovalHasReachedNoneThatStays() {
+        startGroupOf(4);
+        RaftMember leader = running.get(first);
+        var withheld = new AtomicInteger();
+        leader.withhold(
+                (to, entry) ->
+                        beginsChange(entry)
+                                && !to.equals(peers.get(second))
+                                && withheld.incrementAndGet() > 0);
+        askToRemove(second, () -> !leader.node.members().containsKey(second));
+        // Each call is repeated, so the leaving member has had its turn after this many.
+        await().atMost(LONG).until(() -> withheld.get() > 20 || !leader.node.isLeading());
+
+        stop(first);
+
+        commit("b");
+        assertEquals(Set.of("a", "b"), confirmedState().groups().keySet());
     }
 
     private static boolean beginsChange(LogEntryProto entry) {

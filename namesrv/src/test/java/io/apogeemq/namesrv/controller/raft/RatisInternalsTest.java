@@ -20,7 +20,8 @@ class RatisInternalsTest {
             """
             e9b29894 | impl/RaftServerImpl | RatisSettings sets two fields. EarlyVotes takes its lock and forges appends.
             e74bad18 | impl/RaftServerProxy | RaftNode goes around its executor.
-            2f88858e | impl/ServerState | EarlyVotes stores a vote that it reads only at a start.
+            2f88858e | impl/ServerState | EarlyVotes stores a vote that it reads only at a start. LoggedMembers calls it.
+            44186ad4 | impl/ConfigurationManager | LoggedMembers adds again what it has dropped.
             8fd390f4 | impl/ServerImplUtils | RaftLink keeps it from taking new entries for a repeat.
             ff0bea90 | impl/VoteContext | EarlyVotes copies its rules.
             022bdc7b | impl/LeaderElection | RaftLink rewrites the votes that it counts. RatisThreads knows its name.

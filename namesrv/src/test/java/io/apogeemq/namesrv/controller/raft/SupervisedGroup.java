@@ -129,6 +129,8 @@ abstract class SupervisedGroup extends RaftGroupFixture {
                             && !node.isNewcomer()
                             && !node.ended().isDone()
                             && node.members().equals(wanted)
+                            && node.division().getRaftConf().getLogEntryIndex()
+                                    == leader.division().getRaftConf().getLogEntryIndex()
                             && node.state().group(last).isPresent()
                             && node.state().equals(leader.state()),
                     this::describe);

@@ -1,0 +1,79 @@
+package io.apogeemq.namesrv.controller.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.apogeemq.common.Live;
+import java.util.List;
+import java.util.Set;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A follower that knew other members than its log would count the wrong majority. */
+@Live
+class LoggedMembersTest extends RaftGroupFixture {
+    private RaftMember follower;
+
+    @BeforeEach
+    void startOneOfThree() {
+        choosePorts(3);
+        start("n0");
+        follower = running.get("n0");
+    }
+
+    @Test
+    void aChangeHoldsThatComesWithATruncation() {
+        hear(1, plain(1, 0));
+
+        hear(2, plain(2, 0), removalOfThird(2, 1));
+
+        assertEquals(Set.of("n0", "n1"), follower.node.members().keySet());
+    }
+
+    @Test
+    void aChangeHoldsWhenAnEarlierCallComesLate() {
+        hear(1, plain(1, 0), removalOfThird(1, 1));
+
+        hear(1, plain(1, 0));
+
+        assertEquals(2, follower.node.division().getRaftLog().getNextIndex());
+        assertEquals(Set.of("n0", "n1"), follower.node.members().keySet());
+    }
+
+    @Test
+    void aTruncatedChangeIsForgotten() {
+        hear(1, plain(1, 0), removalOfThird(1, 1));
+
+        hear(2, plain(1, 0), plain(2, 1));
+
+        assertEquals(peers, follower.node.members());
+    }
+
+    private void hear(long term, LogEntryProto... entries) {
+        follower.hear(
+                "n1",
+                AppendEntriesRequestProto.newBuilder()
+                        .setLeaderTerm(term)
+                        .setLeaderCommit(-1)
+                        .addAllEntries(List.of(entries)));
+    }
+
+    private static LogEntryProto plain(long term, long index) {
+        return LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setMetadataEntry(MetadataProto.getDefaultInstance())
+                .build();
+    }
+
+    private LogEntryProto removalOfThird(long term, long index) {
+        var members = RaftConfigurationProto.newBuilder();
+        Roster.peers(peers).stream()
+                .filter(it -> !it.getId().toString().equals("n2"))
+                .forEach(it -> members.addPeers(it.getRaftPeerProto()));
+        return plain(term, index).toBuilder().setConfigurationEntry(members).build();
+    }
+}
