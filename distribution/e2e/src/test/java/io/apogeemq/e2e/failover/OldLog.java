@@ -33,7 +33,7 @@ final class OldLog {
     /** Takes it out of the page cache, except for the pages that a running node has mapped. */
     void evict() {
         nodes.shell(
-                "find cluster/*/data/broker-a -ignore_readdir_race -type f -size +1M -exec dd if={} iflag=nocache count=0 status=none ';'");
+                "find cluster/*/data/broker-a -ignore_readdir_race -type f -size +1M -exec sync {} ';' -exec dd if={} iflag=nocache count=0 status=none ';'");
     }
 
     /** Looks for its waiting timers, its open transaction, and its first and last keys. */
@@ -60,7 +60,7 @@ final class OldLog {
         assertTrue(found.matches("(?s).*\\p{XDigit}{32}.*"), found);
     }
 
-    private static String atMaster(ThreeNodes nodes) {
+    static String atMaster(ThreeNodes nodes) {
         return " -b " + nodes.names().get(0) + ":10911";
     }
 }

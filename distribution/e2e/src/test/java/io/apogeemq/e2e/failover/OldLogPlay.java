@@ -22,7 +22,6 @@ final class OldLogPlay implements AutoCloseable {
     private static final Duration SETTLING = Duration.ofSeconds(6);
 
     private static final String MASTER = "mq1";
-    private static final String AT_MASTER = " -b mq1:10911";
 
     private final Path folder;
     private final int mib;
@@ -90,7 +89,8 @@ final class OldLogPlay implements AutoCloseable {
         String prefix = Application.TIMED.prefix();
         nodes.mqadmin("updateTopic -r 1 -w 1 -t " + prefix + "spread");
         for (String topic : List.of("single", "delayed", "halves")) {
-            nodes.awaitAnswer("updateTopic -r 2 -w 2 -t " + prefix + topic + AT_MASTER, 0);
+            nodes.awaitAnswer(
+                    "updateTopic -r 2 -w 2 -t " + prefix + topic + OldLog.atMaster(nodes), 0);
         }
     }
 

@@ -115,9 +115,8 @@ class ReleasedStoresTest {
         assertEquals(epochs, epochs("b").subList(0, epochs.size()));
     }
 
-    /** The slave takes over before any of them is due. */
     @Test
-    void aSlaveDeliversTheTimersOfItsStoredWheel() throws IOException {
+    void aStoredSlaveDeliversTheTimersAfterAFailover() throws IOException {
         unpack("246c7422");
         BrokerServer master = group.startElected("a", settings());
         group.awaitMaster(master, 0);
