@@ -21,6 +21,7 @@ import org.apache.ratis.util.ProtoUtils;
 /**
  * The votes of a member that is being added. Ratis gives none until a leader has told it that it belongs to the group.
  * If the leader stops in the middle of the change, the next one may need those votes, and would never be elected.
+ * Nor does Ratis vote for a candidate that was added while this member was away.
  *
  * <p>It follows the rules of Raft: one vote in a term, and only for a log that is as new as its own. A vote and its
  * term go into Ratis' own file, so the member votes in that term only once, and refuses earlier leaders.
@@ -44,15 +45,16 @@ final class EarlyVotes {
                 && !self.getRaftConf().getCurrentPeers().isEmpty();
     }
 
-    /** Ratis answers, unless this member is joining or has cast its vote here. */
+    /** Ratis answers, unless this member is joining, has missed a change, or has cast its vote here. */
     synchronized RequestVoteReplyProto answer(RequestVoteRequestProto vote) throws IOException {
         RaftServer.Division self = division.get();
         long term = vote.getCandidateTerm();
-        if (!isJoining() && (vote.getPreVote() || term != votedTerm)) {
+        if (!isJoining() && !hasMissedAdding(vote) && (vote.getPreVote() || term != votedTerm)) {
             return self.getRaftServer().requestVote(vote);
         }
         long ownTerm = self.getInfo().getCurrentTerm();
-        boolean isGranted = (vote.getPreVote() ? term >= ownTerm : term > ownTerm) && isAsNew(vote);
+        boolean isGranted =
+                (vote.getPreVote() ? term >= ownTerm : term > ownTerm) && compareLogs(vote) >= 0;
         RaftRpcRequestProto route = vote.getServerRequest();
         if (isGranted && !vote.getPreVote()) {
             votedTerm = term;
@@ -70,6 +72,20 @@ final class EarlyVotes {
                                 .setSuccess(isGranted))
                 .setTerm(self.getInfo().getCurrentTerm())
                 .build();
+    }
+
+    /** While a leader calls, it brings the change, and a candidate must not disturb it. */
+    private boolean hasMissedAdding(RequestVoteRequestProto vote) {
+        RaftServer.Division self = division.get();
+        var members = self.getRaftConf().getCurrentPeers();
+        return !members.isEmpty()
+                && members.stream().noneMatch(it -> it.getId().equals(candidateOf(vote)))
+                && (self.getInfo().getLeaderId() == null || self.getInfo().isCandidate())
+                && compareLogs(vote) > 0;
+    }
+
+    private static RaftPeerId candidateOf(RequestVoteRequestProto vote) {
+        return RaftPeerId.valueOf(vote.getServerRequest().getRequestorId());
     }
 
     /**
@@ -113,20 +129,23 @@ final class EarlyVotes {
     private boolean store(RaftServer.Division self, RequestVoteRequestProto vote)
             throws IOException {
         long term = vote.getCandidateTerm();
-        var candidate = RaftPeerId.valueOf(vote.getServerRequest().getRequestorId());
+        RaftPeerId candidate = candidateOf(vote);
         synchronized (self) { // as Ratis does when it stores a leader's term
-            if (self.getInfo().getCurrentTerm() != term || !isAsNew(vote)) {
-                return false; // a leader has called meanwhile
+            if (self.getInfo().getCurrentTerm() != term
+                    || !candidate.equals(self.getInfo().getLeaderId())
+                    || compareLogs(vote) < 0) {
+                return false; // a leader has called meanwhile, or this member has won
             }
             self.getRaftLog().persistMetadata(RaftStorageMetadata.valueOf(term, candidate));
             return true;
         }
     }
 
-    private boolean isAsNew(RequestVoteRequestProto vote) {
+    /** Positive if the candidate's log is the newer one. */
+    private int compareLogs(RequestVoteRequestProto vote) {
         RaftServer.Division self = division.get();
         TermIndex logged = self.getRaftLog().getLastEntryTermIndex();
         TermIndex last = logged == null ? self.getStateMachine().getLastAppliedTermIndex() : logged;
-        return TermIndex.valueOf(vote.getCandidateLastEntry()).compareTo(last) >= 0;
+        return TermIndex.valueOf(vote.getCandidateLastEntry()).compareTo(last);
     }
 }

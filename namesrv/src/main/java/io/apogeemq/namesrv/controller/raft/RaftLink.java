@@ -227,7 +227,8 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             case SNAPSHOT -> {
                 var snapshot = InstallSnapshotRequestProto.parseFrom(body);
                 admit(snapshot.getServerRequest(), snapshot.getLeaderTerm());
-                yield done(receiver.installSnapshot(snapshot))
+                RaftServer.Division self = division(receiver, snapshot.getServerRequest());
+                yield done(receiver.installSnapshot(LoggedMembers.corrected(self, snapshot)))
                         .whenComplete((reply, failure) -> departure.followLog());
             }
             case START_ELECTION -> {
@@ -259,9 +260,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                     ResponseCode.SYSTEM_BUSY, "earlier entries are not flushed yet");
         }
         try {
-            RaftServer.Division self =
-                    receiver.getDivision(
-                            ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+            RaftServer.Division self = division(receiver, request.getServerRequest());
             return receiver.appendEntriesAsync(request)
                     .thenApply(
                             reply -> {
@@ -275,6 +274,11 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             isAppending.set(false);
             throw e;
         }
+    }
+
+    private static RaftServer.Division division(RaftServer receiver, RaftRpcRequestProto route)
+            throws IOException {
+        return receiver.getDivision(ProtoUtils.toRaftGroupId(route.getRaftGroupId()));
     }
 
     /** Ratis does not check this, and would even answer its own calls after machines have swapped addresses. */

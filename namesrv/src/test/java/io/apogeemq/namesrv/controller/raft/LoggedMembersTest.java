@@ -6,11 +6,15 @@ import io.apogeemq.common.Live;
 import java.util.List;
 import java.util.Set;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A follower that knew other members than its log would count the wrong majority. */
 @Live
@@ -28,14 +32,14 @@ class LoggedMembersTest extends RaftGroupFixture {
     void aChangeHoldsThatComesWithATruncation() {
         hear(1, plain(1, 0));
 
-        hear(2, plain(2, 0), removalOfThird(2, 1));
+        hear(2, plain(2, 0), members(2, 1, 2));
 
         assertEquals(Set.of("n0", "n1"), follower.node.members().keySet());
     }
 
     @Test
     void aChangeHoldsWhenAnEarlierCallComesLate() {
-        hear(1, plain(1, 0), removalOfThird(1, 1));
+        hear(1, plain(1, 0), members(1, 1, 2));
 
         hear(1, plain(1, 0));
 
@@ -45,11 +49,33 @@ class LoggedMembersTest extends RaftGroupFixture {
 
     @Test
     void aTruncatedChangeIsForgotten() {
-        hear(1, plain(1, 0), removalOfThird(1, 1));
+        hear(1, plain(1, 0), members(1, 1, 2));
 
         hear(2, plain(1, 0), plain(2, 1));
 
         assertEquals(peers, follower.node.members());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void aChangeHoldsWhenASnapshotComesLate(long leaderTerm) {
+        hear(2, members(1, 0, 3), plain(1, 1), members(2, 2, 2));
+        var included = TermIndex.valueOf(1, 1).toProto();
+        follower.hear(
+                "n1",
+                AppendEntriesRequestProto.newBuilder()
+                        .setLeaderTerm(2)
+                        .setPreviousLog(included)
+                        .setLeaderCommit(1));
+        var snapshot =
+                InstallSnapshotRequestProto.newBuilder()
+                        .setLeaderTerm(leaderTerm)
+                        .setLastRaftConfigurationLogEntryProto(members(1, 0, 3));
+        snapshot.getSnapshotChunkBuilder().setTermIndex(included).setDone(true);
+
+        follower.hear("n1", snapshot);
+
+        assertEquals(Set.of("n0", "n1"), follower.node.members().keySet());
     }
 
     private void hear(long term, LogEntryProto... entries) {
@@ -69,10 +95,10 @@ class LoggedMembersTest extends RaftGroupFixture {
                 .build();
     }
 
-    private LogEntryProto removalOfThird(long term, long index) {
+    private LogEntryProto members(long term, long index, int count) {
         var members = RaftConfigurationProto.newBuilder();
         Roster.peers(peers).stream()
-                .filter(it -> !it.getId().toString().equals("n2"))
+                .limit(count)
                 .forEach(it -> members.addPeers(it.getRaftPeerProto()));
         return plain(term, index).toBuilder().setConfigurationEntry(members).build();
     }

@@ -37,7 +37,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.ProtoUtils;
@@ -207,17 +209,28 @@ final class RaftMember implements AutoCloseable {
 
     /** Delivers a call in the name of a leader, through this member's port. */
     void hear(String leader, AppendEntriesRequestProto.Builder append) {
+        deliver(RaftCall.APPEND, append.setServerRequest(from(leader)).build().toByteArray());
+    }
+
+    void hear(String leader, InstallSnapshotRequestProto.Builder snapshot) {
+        deliver(RaftCall.SNAPSHOT, snapshot.setServerRequest(from(leader)).build().toByteArray());
+    }
+
+    private RaftRpcRequestProto.Builder from(String leader) {
         var self = node.division();
-        append.getServerRequestBuilder()
+        return RaftRpcRequestProto.newBuilder()
                 .setRequestorId(RaftPeerId.valueOf(leader).toByteString())
                 .setReplyId(self.getId().toByteString())
                 .setRaftGroupId(
                         ProtoUtils.toRaftGroupIdProtoBuilder(self.getMemberId().getGroupId()));
-        var header = new RaftMessageRequestHeader(RaftCall.APPEND.name(), false, "", "");
-        var request =
-                RemotingCommand.request(
-                        RequestCode.RAFT_MESSAGE, header, append.build().toByteArray());
-        client.call(self.getPeer().getAddress(), request, RaftGroupFixture.LONG).join().release();
+    }
+
+    private void deliver(RaftCall call, byte[] body) {
+        var header = new RaftMessageRequestHeader(call.name(), false, "", "");
+        var request = RemotingCommand.request(RequestCode.RAFT_MESSAGE, header, body);
+        client.call(node.division().getPeer().getAddress(), request, RaftGroupFixture.LONG)
+                .join()
+                .release();
     }
 
     /** Calls fail in both directions. */

@@ -9,6 +9,7 @@ import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.remoting.server.TestPorts;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +60,50 @@ class RaftMembersTest extends RaftGroupFixture {
         RaftNode last = leader().node;
         stop(last.equals(running.get("n1").node) ? "n2" : "n1");
         assertFails("not the leader", last.confirmedState());
+    }
+
+    @Test
+    @GateOnly
+    void aMemberThatHasMissedAChangeVotesForTheNewOne() {
+        startThree();
+        stop("n0");
+        peers.put("n3", "127.0.0.1:" + TestPorts.next());
+        start("n3", RaftConfig.Start.JOIN);
+        peers.remove("n2");
+        await().atMost(LONG)
+                .ignoreException(ExecutionException.class)
+                .untilAsserted(() -> leader().node.setMembers(peers).get());
+        stop("n2");
+        commit("b");
+        awaitVoters();
+
+        stop("n1");
+        start("n0", RaftConfig.Start.JOIN);
+
+        commit("c");
+        assertEquals(Set.of("a", "b", "c"), confirmedState().groups().keySet());
+        awaitAgreement();
+    }
+
+    /** As leader it would ignore each change until its log had reached that index. */
+    @Test
+    void aSnapshotBringsNoMembersFromBeyondTheLog() {
+        stoppedSingleMember();
+        start("n0");
+        peers.put("n1", "127.0.0.1:" + TestPorts.next());
+        start("n1");
+        var joiner = running.get("n1").node.division();
+        leader().withhold((to, entry) -> true);
+
+        await().atMost(LONG)
+                .until(
+                        () -> {
+                            leader().node.addMember("n1", peers.get("n1"));
+                            return joiner.getRaftConf().getLogEntryIndex() >= 0;
+                        });
+
+        assertEquals(
+                joiner.getRaftLog().getSnapshotIndex(), joiner.getRaftConf().getLogEntryIndex());
     }
 
     /** No command follows, whose answer would tell the leader how far the new member is. */

@@ -30,7 +30,7 @@ class RatisInternalsTest {
             9cd480c5 | impl/RoleInfo | Departure leaves a candidate without an election.
             f85b5770 | impl/RaftConfigurationImpl | Roster counts majorities as it does.
             9c1e17c0 | impl/FollowerInfoImpl | LeaderAppends lowers the match index through the snapshot index.
-            72b0a051 | impl/SnapshotInstallationHandler | GroupStateMachine follows the order of its steps.
+            72b0a051 | impl/SnapshotInstallationHandler | GroupStateMachine and LoggedMembers follow the order of its steps.
             77c65b4d | impl/StateMachineUpdater | It reloads GroupStateMachine only while that is paused.
             7b6de644 | leader/LogAppenderBase | LeaderAppends repeats its requests as heartbeats.
             e785b375 | leader/LogAppenderDefault | LeaderAppends rewrites its replies, and has it repeat a failed call.
