@@ -69,7 +69,8 @@ final class Newcomer {
             return;
         }
         synchronized (this) {
-            if (request.getLeaderTerm() != term) {
+            // A leader that was rolled back may win the same term again, with a shorter log.
+            if (request.getLeaderTerm() != term || request.getLeaderCommit() < committedBefore) {
                 term = request.getLeaderTerm();
                 committedBefore = request.getLeaderCommit();
             }
