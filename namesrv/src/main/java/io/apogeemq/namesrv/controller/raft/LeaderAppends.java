@@ -132,10 +132,8 @@ final class LeaderAppends {
     }
 
     private boolean isFlushedByMostThatStay(long index) {
-        Set<String> staying = roster.members().keySet();
-        long others = followersWith(index).stream().filter(staying::contains).count();
         return index <= division.get().getRaftLog().getFlushIndex()
-                && 2 * (others + 1) > staying.size();
+                && roster.isStayingMajorityWith(followersWith(index));
     }
 
     private boolean isFlushedByOthers(long index) {

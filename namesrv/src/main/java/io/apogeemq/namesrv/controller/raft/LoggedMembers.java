@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.controller.raft;
 
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
@@ -13,13 +14,18 @@ import org.apache.ratis.server.raftlog.RaftLog;
  * <p>Threads: the one that serves the leader's call.
  */
 final class LoggedMembers {
-    private LoggedMembers() {}
+    private final Supplier<RaftServer.Division> division;
+
+    LoggedMembers(Supplier<RaftServer.Division> division) {
+        this.division = division;
+    }
 
     /**
      * Ratis forgets a change that comes in a call that truncates the log, or that follows the entries of a late call. Call this
      * before the next entries are let in. A forged append would not do, since a new term can refuse it.
      */
-    static void restore(RaftServer.Division self, long from) {
+    void restore(long from) {
+        RaftServer.Division self = division.get();
         RaftLog entries = self.getRaftLog();
         long first = Math.max(from, self.getRaftConf().getLogEntryIndex() + 1);
         try {
@@ -39,8 +45,8 @@ final class LoggedMembers {
      * A snapshot comes with the leader's latest members. Ratis takes them even if it refuses the snapshot, and lets
      * them outrank all changes at a lower index, though the follower may never get their entry.
      */
-    static InstallSnapshotRequestProto corrected(
-            RaftServer.Division self, InstallSnapshotRequestProto request) {
+    InstallSnapshotRequestProto corrected(InstallSnapshotRequestProto request) {
+        RaftServer.Division self = division.get();
         LogEntryProto members = request.getLastRaftConfigurationLogEntryProto();
         long included = request.getSnapshotChunk().getTermIndex().getIndex();
         long index = Math.min(members.getIndex(), included);

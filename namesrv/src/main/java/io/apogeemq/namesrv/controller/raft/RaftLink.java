@@ -39,7 +39,6 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
-import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +61,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     private final Newcomer newcomer;
     private final GroupIdentity identity;
     private final Roster roster;
+    private final LoggedMembers members;
     private final Voters voters;
     private final EarlyVotes earlyVotes;
     private final Candidates candidates;
@@ -80,6 +80,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             Newcomer newcomer,
             GroupIdentity identity,
             Roster roster,
+            LoggedMembers members,
             Voters voters,
             EarlyVotes earlyVotes,
             Candidates candidates,
@@ -92,6 +93,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         this.newcomer = newcomer;
         this.identity = identity;
         this.roster = roster;
+        this.members = members;
         this.voters = voters;
         this.earlyVotes = earlyVotes;
         this.candidates = candidates;
@@ -227,8 +229,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             case SNAPSHOT -> {
                 var snapshot = InstallSnapshotRequestProto.parseFrom(body);
                 admit(snapshot.getServerRequest(), snapshot.getLeaderTerm());
-                RaftServer.Division self = division(receiver, snapshot.getServerRequest());
-                yield done(receiver.installSnapshot(LoggedMembers.corrected(self, snapshot)))
+                yield done(receiver.installSnapshot(members.corrected(snapshot)))
                         .whenComplete((reply, failure) -> departure.followLog());
             }
             case START_ELECTION -> {
@@ -260,12 +261,11 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                     ResponseCode.SYSTEM_BUSY, "earlier entries are not flushed yet");
         }
         try {
-            RaftServer.Division self = division(receiver, request.getServerRequest());
             return receiver.appendEntriesAsync(request)
                     .thenApply(
                             reply -> {
                                 if (reply.getResult() == AppendResult.SUCCESS) {
-                                    LoggedMembers.restore(self, request.getEntries(0).getIndex());
+                                    members.restore(request.getEntries(0).getIndex());
                                 }
                                 return reply;
                             })
@@ -274,11 +274,6 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             isAppending.set(false);
             throw e;
         }
-    }
-
-    private static RaftServer.Division division(RaftServer receiver, RaftRpcRequestProto route)
-            throws IOException {
-        return receiver.getDivision(ProtoUtils.toRaftGroupId(route.getRaftGroupId()));
     }
 
     /** Ratis does not check this, and would even answer its own calls after machines have swapped addresses. */
@@ -328,6 +323,9 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        if (isAppending.get()) { // meanwhile Ratis may count the votes of former members
+            throw new IOException("this controller still writes a leader's entries");
+        }
         if (!maySupport(request)) {
             throw new IOException("this controller waits for one that leads or has newer data");
         }

@@ -133,6 +133,7 @@ public final class RaftNode implements Consensus {
                             newcomer,
                             identity,
                             roster,
+                            new LoggedMembers(this::division),
                             voters,
                             earlyVotes,
                             candidates,

@@ -83,9 +83,18 @@ final class Roster {
 
     /** Whether these and this member are a majority. */
     boolean isMajorityWith(Set<String> others) {
+        return isMajority(withSelf(others));
+    }
+
+    /** Whether these and this member are a majority of those who remain after a change. */
+    boolean isStayingMajorityWith(Set<String> others) {
+        return isMajority(withSelf(others), logged.get().getCurrentPeers());
+    }
+
+    private Set<String> withSelf(Set<String> others) {
         Set<String> ids = new HashSet<>(others);
         ids.add(config.selfId());
-        return isMajority(ids);
+        return ids;
     }
 
     /** During a change, they must be one both before and after it. */

@@ -11,14 +11,11 @@ import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +34,7 @@ class EarlyVotesTest extends RaftGroupFixture {
         joiner().getRaftServer()
                 .appendEntries(
                         AppendEntriesRequestProto.newBuilder()
-                                .setServerRequest(from("n0"))
+                                .setServerRequest(running.get("n1").from("n0"))
                                 .setLeaderTerm(leader.getInfo().getCurrentTerm())
                                 .setInitializing(true)
                                 .addEntries(leader.getRaftLog().get(0))
@@ -74,19 +71,10 @@ class EarlyVotesTest extends RaftGroupFixture {
     private boolean votesFor(String candidate, long term) throws IOException {
         var vote =
                 RequestVoteRequestProto.newBuilder()
-                        .setServerRequest(from(candidate))
+                        .setServerRequest(running.get("n1").from(candidate))
                         .setCandidateTerm(term)
                         .setCandidateLastEntry(TermIndex.valueOf(term - 1, 99).toProto());
         return new EarlyVotes(this::joiner).answer(vote.build()).getServerReply().getSuccess();
-    }
-
-    private RaftRpcRequestProto from(String id) {
-        return RaftRpcRequestProto.newBuilder()
-                .setRequestorId(ByteString.copyFromUtf8(id))
-                .setReplyId(joiner().getId().toByteString())
-                .setRaftGroupId(
-                        ProtoUtils.toRaftGroupIdProtoBuilder(joiner().getMemberId().getGroupId()))
-                .build();
     }
 
     private RaftServer.Division joiner() {

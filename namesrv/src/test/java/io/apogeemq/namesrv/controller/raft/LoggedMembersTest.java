@@ -1,15 +1,20 @@
 package io.apogeemq.namesrv.controller.raft;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.apogeemq.common.Live;
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +59,31 @@ class LoggedMembersTest extends RaftGroupFixture {
         hear(2, plain(1, 0), plain(2, 1));
 
         assertEquals(peers, follower.node.members());
+    }
+
+    @Test
+    void itAsksForNoVoteBeforeItKnowsTheChange() {
+        hear(1, plain(1, 0));
+        follower.holdFlushesWhile(() -> true);
+        var heard = CompletableFuture.runAsync(() -> hear(2, plain(2, 0), members(2, 1, 2)));
+        var self = follower.node.division();
+        await().atMost(LONG).until(() -> self.getRaftLog().getNextIndex() == 2);
+        start("n2");
+        var vote =
+                RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(running.get("n2").from("n0"))
+                        .setPreVote(true)
+                        .setCandidateTerm(2)
+                        .setCandidateLastEntry(TermIndex.valueOf(2, 1).toProto())
+                        .build();
+        var link = self.getRaftServer().getServerRpc();
+
+        assertMentions(
+                "still writes", assertThrows(IOException.class, () -> link.requestVote(vote)));
+
+        follower.holdFlushesWhile(() -> false);
+        heard.join();
+        assertEquals(Set.of("n0", "n1"), follower.node.members().keySet());
     }
 
     @ParameterizedTest

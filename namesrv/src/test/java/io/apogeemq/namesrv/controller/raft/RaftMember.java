@@ -216,10 +216,10 @@ final class RaftMember implements AutoCloseable {
         deliver(RaftCall.SNAPSHOT, snapshot.setServerRequest(from(leader)).build().toByteArray());
     }
 
-    private RaftRpcRequestProto.Builder from(String leader) {
+    RaftRpcRequestProto.Builder from(String caller) {
         var self = node.division();
         return RaftRpcRequestProto.newBuilder()
-                .setRequestorId(RaftPeerId.valueOf(leader).toByteString())
+                .setRequestorId(RaftPeerId.valueOf(caller).toByteString())
                 .setReplyId(self.getId().toByteString())
                 .setRaftGroupId(
                         ProtoUtils.toRaftGroupIdProtoBuilder(self.getMemberId().getGroupId()));
