@@ -60,7 +60,10 @@ class NodesTlsIT {
                 nodes.process("mq1")
                         .awaitLine(it -> it.contains("https://mq1:8280"), "its console");
                 nodes.awaitAnswer(
-                        "doctor", WARNING, "mq1/tls/node.pem of mq1:", "mq2/tls/ca.pem of mq2:");
+                        "doctor",
+                        WARNING,
+                        "mq1/tls/node.pem of mq1 has no alternative name",
+                        "mq2/tls/ca.pem of mq2 lacks the root authority");
                 for (String node : List.of("mq2", "mq3")) {
                     String log = Files.readString(file(node, "logs/node.log"));
                     assertFalse(log.contains("it is plaintext"), log);
