@@ -24,6 +24,7 @@ final class SlavePause {
     private int stillChecks;
     private long standstill; // the length of the present one, in checks; 0: none
     private long stillSinceNanos;
+    private boolean wasWell; // before the present standstill
     private long longest; // the standstill that may be a pause, in checks
     private long total; // that one and the other lateness around it, in checks
     private Recovery recovery; // null: no pause
@@ -40,6 +41,7 @@ final class SlavePause {
         measureStandstill(now, slave, lateness.isLate());
         if (standstill > 0 && before == 0) {
             stillSinceNanos = now;
+            wasWell = isWell;
             if (recovery == null && isWell) {
                 recovery = here;
                 longest = 0;
@@ -54,7 +56,9 @@ final class SlavePause {
         } else if (lateness.isLate() && !isCatchingUp) {
             total++;
         }
-        if (standstill > longest) {
+        if (standstill > longest && !wasWell) {
+            recovery = null; // on a slow disk, each catch-up takes longer than the last
+        } else if (standstill > longest) {
             longest = standstill;
             isCatchingUp = true;
         } else if (standstill == 0) {

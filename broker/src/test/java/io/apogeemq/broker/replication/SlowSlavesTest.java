@@ -165,6 +165,19 @@ class SlowSlavesTest {
     }
 
     @Test
+    void standstillsThatGrowLongerAreNoPause() {
+        play(28, "x", ON_TIME);
+        for (int checks : new int[] {60, 150}) {
+            play(4, "c", ON_TIME);
+            play(checks, "x", ON_TIME);
+
+            play(1, "c", ON_TIME);
+
+            assertEquals(Set.of(1L), slow.confirmed());
+        }
+    }
+
+    @Test
     void aStutterCountsAcrossConnections() {
         assertFalse(play(30, STUTTER, ON_TIME));
         one = new Slave(1);
