@@ -35,7 +35,13 @@ final class SlavePause {
      *
      * @param isWell false if it was slow before a pause that is noticed now
      */
-    void note(long now, SlowSlaves.Progress slave, long logEnd, Lateness lateness, boolean isWell) {
+    void note(
+            long now,
+            SlowSlaves.Progress slave,
+            long logEnd,
+            Lateness lateness,
+            boolean isWell,
+            Duration silence) {
         var here = new Recovery(now, slave.end(), logEnd);
         long before = standstill;
         measureStandstill(now, slave, lateness.isLate());
@@ -56,7 +62,7 @@ final class SlavePause {
         } else if (lateness.isLate() && !isCatchingUp) {
             total++;
         }
-        if (standstill > longest && !wasWell) {
+        if (standstill > longest && !wasWell && hasOutlasted(silence, now)) {
             recovery = null; // on a slow disk, each catch-up takes longer than the last
         } else if (standstill > longest) {
             longest = standstill;
@@ -97,6 +103,10 @@ final class SlavePause {
     boolean excuses(long now, Duration silence) {
         return recovery != null
                 && outweighsTheRest()
-                && (standstill < longest || now - stillSinceNanos < silence.toNanos());
+                && (standstill < longest || !hasOutlasted(silence, now));
+    }
+
+    private boolean hasOutlasted(Duration silence, long now) {
+        return now - stillSinceNanos >= silence.toNanos();
     }
 }

@@ -86,7 +86,7 @@ final class SlowSlaves {
         void notePause(long now, long logEnd, Duration silence) {
             boolean isWell =
                     !isSlow(now) || now - probation.sinceNanos() < SlavePause.NOTICED_NANOS;
-            pause.note(now, progress, logEnd, lateness, isWell);
+            pause.note(now, progress, logEnd, lateness, isWell, silence);
             isExcused = pause.excuses(now, silence);
             if (isExcused) {
                 excusedNanos = OptionalLong.of(now);

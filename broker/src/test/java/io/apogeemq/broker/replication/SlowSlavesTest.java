@@ -24,6 +24,7 @@ class SlowSlavesTest {
     private long logEnd;
     private int needed = 1;
     private Duration maxLag = Duration.ofSeconds(2);
+    private Duration silence = ReplicationConfig.SILENCE;
 
     private final class Slave implements SlowSlaves.Progress {
         private final long id;
@@ -178,6 +179,18 @@ class SlowSlavesTest {
     }
 
     @Test
+    void aRaisedLimitOfSilenceAlsoCoversALongerSecondStandstill() {
+        silence = Duration.ofSeconds(10);
+        play(28, "x", ON_TIME);
+        play(1, "c", ON_TIME);
+        play(35, "x", ON_TIME);
+
+        play(20, "c", ON_TIME);
+
+        assertEquals(Set.of(), slow.confirmed());
+    }
+
+    @Test
     void aStutterCountsAcrossConnections() {
         assertFalse(play(30, STUTTER, ON_TIME));
         one = new Slave(1);
@@ -300,7 +313,7 @@ class SlowSlavesTest {
             logEnd += SlowSlaves.CHECK_INTERVAL.toMillis();
             one.play(ofOne, check);
             two.play(ofTwo, check);
-            slow.check(logEnd, needed, maxLag, ReplicationConfig.SILENCE);
+            slow.check(logEnd, needed, maxLag, silence);
             wasSlow |= slow.isSlow(1) || slow.isSlow(2);
         }
         return wasSlow;
