@@ -323,7 +323,8 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        if (isAppending.get()) { // meanwhile Ratis may count the votes of former members
+        // Meanwhile Ratis may count former members. A hand-over has no pre-vote, and must not fail.
+        if (request.getPreVote() && isAppending.get()) {
             throw new IOException("this controller still writes a leader's entries");
         }
         if (!maySupport(request)) {

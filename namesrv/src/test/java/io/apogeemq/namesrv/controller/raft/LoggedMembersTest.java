@@ -62,7 +62,7 @@ class LoggedMembersTest extends RaftGroupFixture {
     }
 
     @Test
-    void itAsksForNoVoteBeforeItKnowsTheChange() {
+    void itBeginsNoElectionBeforeItKnowsTheChange() throws IOException {
         hear(1, plain(1, 0));
         follower.holdFlushesWhile(() -> true);
         var heard = CompletableFuture.runAsync(() -> hear(2, plain(2, 0), members(2, 1, 2)));
@@ -80,6 +80,8 @@ class LoggedMembersTest extends RaftGroupFixture {
 
         assertMentions(
                 "still writes", assertThrows(IOException.class, () -> link.requestVote(vote)));
+        var ofHandOver = vote.toBuilder().setPreVote(false).setCandidateTerm(3).build();
+        assertEquals(3, link.requestVote(ofHandOver).getTerm());
 
         follower.holdFlushesWhile(() -> false);
         heard.join();
