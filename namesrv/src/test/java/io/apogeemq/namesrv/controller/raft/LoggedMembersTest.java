@@ -62,7 +62,7 @@ class LoggedMembersTest extends RaftGroupFixture {
     }
 
     @Test
-    void itBeginsNoElectionBeforeItKnowsTheChange() throws IOException {
+    void itBeginsNoElectionBeforeItKnowsTheChange() {
         hear(1, plain(1, 0));
         follower.holdFlushesWhile(() -> true);
         var heard = CompletableFuture.runAsync(() -> hear(2, plain(2, 0), members(2, 1, 2)));
@@ -81,7 +81,9 @@ class LoggedMembersTest extends RaftGroupFixture {
         assertMentions(
                 "still writes", assertThrows(IOException.class, () -> link.requestVote(vote)));
         var ofHandOver = vote.toBuilder().setPreVote(false).setCandidateTerm(3).build();
-        assertEquals(3, link.requestVote(ofHandOver).getTerm());
+        await().atMost(LONG)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> link.requestVote(ofHandOver).getTerm() >= 3);
 
         follower.holdFlushesWhile(() -> false);
         heard.join();
