@@ -609,7 +609,10 @@ class DoctorTest {
                                 }));
         Deadline.await(() -> failures.get() > 40, () -> "no retry");
 
-        assertEquals(5, patient.run("explainConsumer -g broken").exitCode());
+        // The retries come all at once, and count as failed only when they are back.
+        Deadline.await(
+                () -> patient.run("explainConsumer -g broken").exitCode() == 5,
+                () -> "it is not critical");
         assertSays(patient.found("broken", Kind.LISTENER_FAILS), "has failed on");
         Diagnosis diagnosis = patient.examined(Kind.GROUP_IN_TROUBLE);
         assertEquals(
