@@ -28,6 +28,13 @@ class ZoneOutagesTest {
         play(new Outage(4, "a", Fault.HUNG_DISKS, Move.REMOVE));
     }
 
+    /** The node that leaves leads the last of its sets, and must still be found slow. */
+    @Test
+    @GateOnly
+    void theLinksOfAZoneTurnSlowWhileAMasterMoves() {
+        ZoneScenario.play(904_752_908, new Outage(9, "c", Fault.SLOW_LINKS, Move.REMOVE), false);
+    }
+
     @Test
     @Nightly
     @ManySeeds

@@ -78,7 +78,22 @@ record Steps(Plan plan, Set<String> voters, Map<String, Group> sets, Map<String,
 
     private Optional<Step> members() {
         return first(plan.now().sets().stream().map(this::leaver))
-                .or(() -> first(plan.now().sets().stream().map(this::move)));
+                .or(() -> first(inOrderOfMoves().map(this::move)));
+    }
+
+    /**
+     * The move that is under way ends first. Only its slaves can show that a node is slow, so a node that leaves gives up its
+     * masters first, and one that joins gets them last.
+     */
+    private Stream<ReplicaSet> inOrderOfMoves() {
+        return plan.now().sets().stream()
+                .sorted(
+                        Comparator.comparing(
+                                        (ReplicaSet it) -> it.nodes().size() <= ClusterPlan.COPIES)
+                                .thenComparing(
+                                        it -> plan.goal().nodes().contains(it.preferredNode()))
+                                .thenComparing(
+                                        it -> plan.joining().contains(goalOf(it).preferredNode())));
     }
 
     /**

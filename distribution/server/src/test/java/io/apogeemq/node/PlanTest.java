@@ -40,6 +40,46 @@ class PlanTest {
         assertEquals("broker-a", cluster.plan.now().set("broker-d").orElseThrow().model());
     }
 
+    /** Only its slaves show that a node is slow. */
+    @Test
+    void aLeavingNodeKeepsItsSlavesWhileItLeads() {
+        for (String node : ModelCluster.names(1, 9)) {
+            var cluster = new ModelCluster(9, 9);
+            cluster.plan = Planner.remove(cluster.plan, List.of(node), Zones.NONE);
+
+            for (int i = 0; i < 100 && cluster.leaders().contains(node); i++) {
+                assertEquals(3, cluster.plan.now().setsOn(node).size(), node);
+                cluster.play(1);
+            }
+            cluster.reaches(cluster.plan);
+        }
+    }
+
+    @Test
+    void aJoiningNodeHasItsSlavesBeforeItLeads() {
+        for (String former : ModelCluster.names(1, 4)) {
+            var cluster = new ModelCluster(4, 4);
+            cluster.reaches(Planner.remove(cluster.plan, List.of(former), Zones.NONE));
+            cluster.plan = Planner.add(cluster.plan, List.of("mq5"), Zones.NONE);
+
+            for (int i = 0; i < 100 && !cluster.leaders().contains("mq5"); i++) {
+                cluster.play(1);
+            }
+
+            assertTrue(cluster.leaders().contains("mq5"));
+            assertEquals(3, cluster.plan.now().setsOn("mq5").size(), former);
+        }
+    }
+
+    @Test
+    void aCopyThatAnEarlierReleaseHasBegunEndsBeforeTheNext() {
+        var cluster = new ModelCluster(4, 4);
+        Plan plan = Planner.remove(cluster.plan, List.of("mq3"), Zones.NONE);
+        cluster.inSync.get("broker-a").put("mq4", false);
+
+        cluster.reaches(plan.at(plan.now().with(plan.now().sets().get(0).plus("mq4"))));
+    }
+
     @Test
     void threeMoreNodesMoveNothing() {
         var cluster = new ModelCluster(3, 3);
