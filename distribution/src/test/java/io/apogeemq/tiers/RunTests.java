@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
@@ -139,9 +141,10 @@ final class RunTests {
                     "playing " + String.join(" ", seeds) + " " + String.join(" ", round.words()));
             List<String> arguments =
                     withTimeLimits(20, "test", "-Denforcer.skip", "-Dtest.forks=2");
-            Stream.of(Build.only(round.tests().values()), round.words(), seeds, options)
-                    .forEach(arguments::addAll);
-            tests.run(arguments);
+            Stream.of(round.words(), seeds, options).forEach(arguments::addAll);
+            Map<String, String> chosen = new LinkedHashMap<>();
+            round.tests().forEach((test, what) -> chosen.put(test.name(), what));
+            tests.runWithoutSkips(arguments, chosen);
         }
         report.print(time.plus(PART_BUDGET));
         return report.isGreen();

@@ -34,6 +34,23 @@ final class TestRun {
         }
     }
 
+    /** The same for simulations, which every machine can run. So a class that is skipped fails. */
+    void runWithoutSkips(List<String> arguments, Map<String, String> chosen)
+            throws IOException, InterruptedException {
+        run(
+                arguments,
+                chosen,
+                result -> {
+                    if (result.outcome() == ClassResult.Outcome.NOT_SHOWN) {
+                        report.fail(
+                                result.name()
+                                        + " was skipped. Check its options in "
+                                        + GatePlan.FILE
+                                        + ".");
+                    }
+                });
+    }
+
     /**
      * @param chosen what to run of each class, as {@link Build#only} takes it; empty leaves it to the arguments
      * @param listener gets each result at once, so that an interrupted run loses none

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -83,6 +84,19 @@ class TestRunTest {
     @Test
     void aRunWithoutTestsFails() throws Exception {
         assertFalse(run());
+    }
+
+    @Test
+    void aSimulationMayBeNeitherSkippedNorMissing() throws Exception {
+        build.plan("BTest", ClassResult.Outcome.NOT_SHOWN);
+        build.missing = "CTest";
+
+        for (String name : List.of("ATest", "BTest", "CTest")) {
+            var report =
+                    new RunReport(new PrintStream(new ByteArrayOutputStream(), true, UTF_8), root);
+            new TestRun(build, root, root, report).runWithoutSkips(List.of(), Map.of(name, name));
+            assertEquals(name.equals("ATest"), report.isGreen(), name);
+        }
     }
 
     @Test
