@@ -75,6 +75,7 @@ public final class BrokerFixture implements AutoCloseable {
     private final StoreFiles files;
     private final String[] settings;
     private final AtomicLong skippedMillis = new AtomicLong();
+    private volatile long lastMillis = Long.MAX_VALUE;
     private volatile boolean isClockRight = true;
     private BrokerServer broker;
 
@@ -199,6 +200,11 @@ public final class BrokerFixture implements AutoCloseable {
         skippedMillis.addAndGet(time.toMillis());
     }
 
+    /** The broker's time of day stands still when it reaches this. */
+    public void stopClockAt(long millis) {
+        lastMillis = millis;
+    }
+
     /** Stops the broker, and starts it again as if that time had passed. */
     public void restartAfter(Duration time) {
         broker.close();
@@ -219,7 +225,7 @@ public final class BrokerFixture implements AutoCloseable {
 
         @Override
         public long millis() {
-            return System.currentTimeMillis() + skippedMillis.get();
+            return Math.min(lastMillis, System.currentTimeMillis() + skippedMillis.get());
         }
 
         @Override

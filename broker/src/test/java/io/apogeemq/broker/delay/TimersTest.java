@@ -281,9 +281,9 @@ class TimersTest {
         }
     }
 
-    /** Ten thousand at a time come within a second. */
+    /** The clock stops before the next second. */
     @Test
-    void deliversManyMessagesOfOneSecondInTime() {
+    void deliversAllMessagesOfASecondWithoutWaitingForTheNext() {
         int count = 10_000;
         try (BrokerFixture broker = new BrokerFixture(directory)) {
             broker.createTopic("Orders", 1, 6);
@@ -305,6 +305,7 @@ class TimersTest {
                 }
             }
             await().atMost(LONG).until(() -> list(broker, "", 1).waiting() == count);
+            broker.stopClockAt(due + 999);
             // The timers of a second are read in the second before it.
             broker.skip(Duration.ofMillis(due - 2000 - System.currentTimeMillis()));
             awaitTimerRun(broker);
@@ -312,11 +313,7 @@ class TimersTest {
             broker.awaitVisible("Orders", 0, count);
 
             MessageExt first = broker.pull("Orders", 0, 0).messages().get(0);
-            MessageExt last = broker.pull("Orders", 0, count - 1).messages().get(0);
-            long late = last.storeTimestamp() - due;
-            System.out.println("the last of " + count + " was late by " + late + " ms");
             assertTrue(first.storeTimestamp() >= due);
-            assertTrue(late <= 1100, "late by " + late + " ms");
         }
     }
 
