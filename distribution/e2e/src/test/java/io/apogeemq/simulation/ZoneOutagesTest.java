@@ -35,6 +35,13 @@ class ZoneOutagesTest {
         ZoneScenario.play(904_752_908, new Outage(9, "c", Fault.SLOW_LINKS, Move.REMOVE), false);
     }
 
+    /** The two nodes of the zone find each other on time, and the healthy ones late. */
+    @Test
+    @GateOnly
+    void theLinksOfAZoneTurnSlowWhileItsNodesJudgeEachOther() {
+        ZoneScenario.play(1095, new Outage(4, "a", Fault.SLOW_LINKS, Move.REMOVE), false);
+    }
+
     @Test
     @Nightly
     @ManySeeds

@@ -33,6 +33,7 @@ final class NodeSymptoms {
     private final Set<NodeSymptoms> suspectedBy = new HashSet<>();
     private boolean isNode;
     private boolean leads;
+    private boolean dropsSeveral; // of one set
     private boolean hasServed;
     private boolean isHeard;
     private boolean hangs;
@@ -55,6 +56,9 @@ final class NodeSymptoms {
             }
             members.forEach((id, node) -> node.note(group, id, members, heartbeats));
         }
+        List<NodeSymptoms> unreliable =
+                all.values().stream().filter(NodeSymptoms::isUnreliable).toList();
+        all.values().forEach(it -> it.disregard(unreliable));
         return all.values();
     }
 
@@ -94,11 +98,23 @@ final class NodeSymptoms {
             var said = heartbeats.latest(group.name(), group.master());
             if (said.filter(it -> it.slow().contains(id)).isPresent()) {
                 droppedBy.add(master);
+                master.dropsSeveral |= said.get().slow().size() > 1;
             }
             if (said.filter(it -> it.suspected().contains(id)).isPresent()) {
                 suspectedBy.add(master);
             }
         }
+    }
+
+    /** While a copy moves within a zone whose links are slow, a master there finds its neighbour on time and the healthy nodes late. */
+    private boolean isUnreliable() {
+        return dropsSeveral && !droppedBy.isEmpty();
+    }
+
+    private void disregard(List<NodeSymptoms> judges) {
+        masters.removeAll(judges);
+        droppedBy.removeAll(judges);
+        suspectedBy.removeAll(judges);
     }
 
     String name() {

@@ -151,6 +151,18 @@ class NodeSymptomsTest {
         }
     }
 
+    @Test
+    void aMasterThatDropsTwoSlavesIsNoJudgeWhileItsOwnNodeIsDropped() {
+        lead(1, 2, 2);
+        beat("a", 1, 0, 2L, 3L);
+        assertEquals(Members.NONE, inA());
+        assertEquals(List.of("mq2", "mq3"), sick.reports().stream().map(SickNode::name).toList());
+
+        beat("b", 2, 0, 1L);
+        assertEquals(Set.of(1L), laterInA().ids());
+        assertEquals(List.of("mq1"), sick.reports().stream().map(SickNode::name).toList());
+    }
+
     private void lead(int... masters) {
         List<String> groups = new ArrayList<>();
         for (String set : SETS) {
