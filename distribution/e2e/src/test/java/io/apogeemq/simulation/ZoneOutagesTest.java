@@ -28,7 +28,7 @@ class ZoneOutagesTest {
         play(new Outage(4, "a", Fault.HUNG_DISKS, Move.REMOVE));
     }
 
-    /** The node that leaves leads the last of its sets, and must still be found slow. */
+    /** The node that leaves still has slaves while its master moves, so it is found slow. */
     @Test
     @GateOnly
     void theLinksOfAZoneTurnSlowWhileAMasterMoves() {

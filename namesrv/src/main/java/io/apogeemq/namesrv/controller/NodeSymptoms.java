@@ -31,9 +31,9 @@ final class NodeSymptoms {
     private final Set<NodeSymptoms> masters = new HashSet<>(); // of its slaves
     private final Set<NodeSymptoms> droppedBy = new HashSet<>();
     private final Set<NodeSymptoms> suspectedBy = new HashSet<>();
+    private final Map<String, Integer> liveDropped = new HashMap<>(); // by its masters, in each set
     private boolean isNode;
     private boolean leads;
-    private boolean dropsSeveral; // of one set
     private boolean hasServed;
     private boolean isHeard;
     private boolean hangs;
@@ -98,7 +98,9 @@ final class NodeSymptoms {
             var said = heartbeats.latest(group.name(), group.master());
             if (said.filter(it -> it.slow().contains(id)).isPresent()) {
                 droppedBy.add(master);
-                master.dropsSeveral |= said.get().slow().size() > 1;
+                if (heartbeats.isAlive(group.name(), id)) {
+                    master.liveDropped.merge(group.name(), 1, Integer::sum);
+                }
             }
             if (said.filter(it -> it.suspected().contains(id)).isPresent()) {
                 suspectedBy.add(master);
@@ -108,7 +110,7 @@ final class NodeSymptoms {
 
     /** While a copy moves within a zone whose links are slow, a master there finds its neighbour on time and the healthy nodes late. */
     private boolean isUnreliable() {
-        return dropsSeveral && !droppedBy.isEmpty();
+        return !droppedBy.isEmpty() && liveDropped.values().stream().anyMatch(it -> it > 1);
     }
 
     private void disregard(List<NodeSymptoms> judges) {

@@ -163,6 +163,20 @@ class NodeSymptomsTest {
         assertEquals(List.of("mq1"), sick.reports().stream().map(SickNode::name).toList());
     }
 
+    @Test
+    void aFormerOrDeadSlaveDoesNotTurnABadLinkIntoASickNode() {
+        for (long gone : List.of(9L, 2L)) {
+            lead(1, 1, 3);
+            clock.advance(Duration.ofMillis(2 * limitMillis));
+            beat("a", 3, 0);
+            beat("c", 1, 0);
+            beat("c", 3, 0, 1L);
+            beat("a", 1, 0, 3L, gone);
+
+            assertEquals(Members.NONE, laterInA());
+        }
+    }
+
     private void lead(int... masters) {
         List<String> groups = new ArrayList<>();
         for (String set : SETS) {
