@@ -13,33 +13,33 @@ import org.junit.jupiter.api.Test;
 class ZoneOutagesTest {
     private static final Long REPLAYED = Long.getLong("crash.seed");
 
-    private static void play(Outage outage) {
-        ZoneScenario.play(REPLAYED == null ? 1 : REPLAYED, outage, REPLAYED != null);
+    private static void play(long seed, Outage outage) {
+        ZoneScenario.play(REPLAYED == null ? seed : REPLAYED, outage, REPLAYED != null);
     }
 
     @Test
     void aZoneWithHalfOfTheNodesIsCutOff() {
-        play(new Outage(4, "a", Fault.CUT_OFF, Move.NONE));
+        play(1, new Outage(4, "a", Fault.CUT_OFF, Move.NONE));
     }
 
     @Test
     @GateOnly
     void theDisksOfAZoneHangWhileASetHasTwoMembersThere() {
-        play(new Outage(4, "a", Fault.HUNG_DISKS, Move.REMOVE));
+        play(1, new Outage(4, "a", Fault.HUNG_DISKS, Move.REMOVE));
     }
 
     /** The node that leaves still has slaves while its master moves, so it is found slow. */
     @Test
     @GateOnly
     void theLinksOfAZoneTurnSlowWhileAMasterMoves() {
-        ZoneScenario.play(904_752_908, new Outage(9, "c", Fault.SLOW_LINKS, Move.REMOVE), false);
+        play(904_752_908, new Outage(9, "c", Fault.SLOW_LINKS, Move.REMOVE));
     }
 
     /** The two nodes of the zone find each other on time, and the healthy ones late. */
     @Test
     @GateOnly
     void theLinksOfAZoneTurnSlowWhileItsNodesJudgeEachOther() {
-        ZoneScenario.play(1095, new Outage(4, "a", Fault.SLOW_LINKS, Move.REMOVE), false);
+        play(1095, new Outage(4, "a", Fault.SLOW_LINKS, Move.REMOVE));
     }
 
     @Test
