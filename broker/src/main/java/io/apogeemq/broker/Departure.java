@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
  *   the set has no live master, or its logs wait for an operator
  *   one of the members that stay is down or not in sync
  *   it leads, and the lead is about to return to the preferred member
+ *   it has withdrawn, but clients may still take it for the master
  *   the master lacks its last record
  * </pre>
  *
@@ -102,6 +103,9 @@ public final class Departure implements AutoCloseable {
         }
         if (set.masterAddress().equals(identity.address())) {
             return mayLead && set.returnsTo().isEmpty() ? "" : "it still leads";
+        }
+        if (!mayLead && !isClosed && roles.isNeededByClients()) { // a stall ends its stay early
+            return "clients may still take it for the master";
         }
         Optional<RecordMark> last = content.get().last();
         return last.isEmpty() || has(set, last.get()) ? "" : "the master lacks the end of its log";

@@ -472,6 +472,10 @@ final class Roles implements AutoCloseable {
         elected.ifPresent(it -> it.keeper().handOver());
     }
 
+    boolean isNeededByClients() {
+        return elected.filter(it -> it.keeper().isNeededByClients()).isPresent();
+    }
+
     void stay(CompletableFuture<?> hurry) {
         elected.ifPresent(it -> it.keeper().stay(hurry));
     }

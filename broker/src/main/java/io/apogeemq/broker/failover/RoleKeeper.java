@@ -290,6 +290,11 @@ public final class RoleKeeper implements AutoCloseable {
         stop.stay(hurry);
     }
 
+    /** Whether connected clients may take this broker for the master. */
+    public boolean isNeededByClients() {
+        return assignment instanceof Leading ? broker.hasClients() : stop.isNeededByClients();
+    }
+
     private long turn() {
         long now = clock.nanoTime();
         if (!isWoken && dueNanos - now > 0) {

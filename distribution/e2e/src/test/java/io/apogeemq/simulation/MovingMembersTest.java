@@ -98,6 +98,32 @@ class MovingMembersTest {
         return node.brokers.health().orElseThrow().isReady();
     }
 
+    /** Meanwhile it hears of no master, as if the whole cluster were stopping. */
+    @Test
+    void aMasterThatLeavesServesOldRoutesAfterAStall() throws IOException {
+        Path data = Files.createDirectories(folder.resolve("127.0.1.1/data"));
+        Files.writeString(data.resolve(SET + ".conf"), "clientRouteInterval=15s");
+        MovingSet.play(
+                folder,
+                THREE,
+                set -> {
+                    Node leaver = set.node(1);
+                    join(set);
+                    send(set, 1);
+                    set.plan(2, 3, 4);
+                    set.await("the lead moves", set.node(2)::leads);
+                    set.pass(3);
+
+                    long stall = 4500 * Timeline.MILLISECOND;
+                    set.network.cut(set.node(2).name, leaver.name, stall);
+                    ControllerGroup.HOSTS.forEach(it -> set.network.cut(it, leaver.name, stall));
+                    set.pass(12);
+
+                    assertEquals(sent, read(set, leaver));
+                    set.await("it has left", leaver::hasLeft);
+                });
+    }
+
     @Test
     void aNodeIsNotReadyWhileItIsInSyncNowhere() {
         MovingSet.play(
