@@ -379,18 +379,20 @@ class ArchiveReadTest {
 
     @Test
     void anEmptyBrokerServesTheArchiveThatItHasAdopted() {
+        broker.skip(Duration.ofMinutes(2));
+        archiving.awaitArchived("T");
         String folder = archiving.status("T").folder();
         archiving.close();
         open(directory.resolve("empty"));
 
         succeeds(archiving.change("adopt", folder));
 
-        assertEquals(ARCHIVED, broker.maxOffset("T", 0));
-        assertMessages(sent.subList(0, ARCHIVED), read(0, ARCHIVED, "*"));
+        assertEquals(ALL, broker.maxOffset("T", 0));
+        assertMessages(sent, read(0, ALL, "*"));
         assertEquals(40, search(sent.get(40).storeTimestamp(), "LOWER"));
-        var next = broker.pullWaiting("T", 0, ARCHIVED, 20_000, "*");
+        var next = broker.pullWaiting("T", 0, ALL, 20_000, "*");
         succeeds(broker.send("T", 0));
-        assertEquals(List.of((long) ARCHIVED), offsets(BrokerFixture.get(next).messages()));
+        assertEquals(List.of((long) ALL), offsets(BrokerFixture.get(next).messages()));
         assertEquals(0, ask(RequestCode.GET_MIN_OFFSET).number("offset"));
     }
 
