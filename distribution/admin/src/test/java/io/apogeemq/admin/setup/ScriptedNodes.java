@@ -1,6 +1,7 @@
 package io.apogeemq.admin.setup;
 
 import static io.apogeemq.common.Deadlines.PATIENCE;
+import static org.awaitility.Awaitility.await;
 
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
@@ -27,6 +28,7 @@ import io.apogeemq.remoting.protocol.inspect.PlanProgress;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RemotingServer;
 import io.apogeemq.remoting.server.Reply;
@@ -34,6 +36,7 @@ import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.transport.ConnectionOptions;
 import io.apogeemq.remoting.transport.EventLoops;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -174,7 +177,14 @@ final class ScriptedNodes implements AutoCloseable {
                                                 it.code(), it.remark(), it.fields(), it.body())));
     }
 
+    /** NIO frees a closed port only at its next select. */
     private void listen(String node, List<Integer> ports, ProcessorTable table) {
+        await().pollDelay(Duration.ZERO)
+                .ignoreException(PortUnavailable.class)
+                .untilAsserted(() -> bind(node, ports, table));
+    }
+
+    private void bind(String node, List<Integer> ports, ProcessorTable table) {
         var server =
                 new RemotingServer(
                         new ServerConfig(node, ports, 1000, ConnectionOptions.DEFAULT),
