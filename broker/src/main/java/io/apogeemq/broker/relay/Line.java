@@ -181,7 +181,7 @@ final class Line {
             upstream = relay.clientFor(connection);
         }
         long refusalsBefore = refusals;
-        request.sendTo(master.address(), upstream)
+        request.sendTo(master.address(), upstream, now)
                 .whenCompleteAsync(
                         (answer, failure) -> {
                             if (request.isLongPoll()) {
@@ -294,6 +294,9 @@ final class Line {
     /** @param isBehind whether it waits for the master's answer to an earlier request of its topic */
     private boolean isOverdue(Passed request, boolean isBehind, boolean holdsUpOthers, long now) {
         long waited = now - request.arrivedNanos();
+        if (request.isLock()) { // the master needs time to answer
+            return waited >= Passed.LOCK_TIME.minus(PROMPT).toNanos();
+        }
         if (request.isOneWay()) {
             Duration patience =
                     request.isSend() && !holdsUpOthers ? ONE_WAY_SEND_PATIENCE : ONE_WAY_PATIENCE;

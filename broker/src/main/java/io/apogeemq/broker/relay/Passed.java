@@ -33,6 +33,12 @@ final class Passed {
     /** Longer than a master waits for its disk and its slaves by default. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(6);
 
+    /**
+     * Apache's clients wait a second for a lock. Then 4.9 closes its connection, so all of its groups
+     * rebalance. After a refusal it only asks again later.
+     */
+    static final Duration LOCK_TIME = Duration.ofMillis(800);
+
     private static final long MAX_POLL_MILLIS = 300_000;
     private static final Set<String> SIGNATURE_FIELDS =
             Set.of(
@@ -83,6 +89,10 @@ final class Passed {
         return RequestCode.carriesMessages(request.code());
     }
 
+    boolean isLock() {
+        return request.code() == RequestCode.LOCK_BATCH_MQ;
+    }
+
     /** Whether its sender would rather try another replica set than wait. */
     boolean canLeave() {
         return request.fields().has(SendMessageRequestHeader.CAN_LEAVE);
@@ -110,7 +120,7 @@ final class Passed {
     }
 
     /** Asks as the gRPC gateway does, so the master checks the rights of the client, with its address. */
-    CompletableFuture<RemotingCommand> sendTo(String master, Caller client) {
+    CompletableFuture<RemotingCommand> sendTo(String master, Caller client, long nowNanos) {
         Forwarded sender =
                 reply.rights().forwarded(reply.connection().remoteAddress().getAddress());
         var copy =
@@ -118,8 +128,14 @@ final class Passed {
                         request.code(),
                         sender.around(this::writeUnsigned),
                         request.body().retainedDuplicate());
-        return client.call(
-                master, copy, isOneWay() ? ONE_WAY_TIMEOUT : ANSWER_TIMEOUT.plusMillis(pollMillis));
+        return client.call(master, copy, timeout(nowNanos));
+    }
+
+    private Duration timeout(long nowNanos) {
+        if (isLock()) {
+            return Duration.ofNanos(Math.max(1, LOCK_TIME.toNanos() - (nowNanos - arrivedNanos)));
+        }
+        return isOneWay() ? ONE_WAY_TIMEOUT : ANSWER_TIMEOUT.plusMillis(pollMillis);
     }
 
     private void writeUnsigned(HeaderWriter out) {

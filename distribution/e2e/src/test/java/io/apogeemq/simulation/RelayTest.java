@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.Quota;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.client.Caller;
@@ -15,6 +16,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
@@ -221,6 +223,49 @@ class RelayTest {
 
     private static RemotingCommand canLeave(RemotingCommand send) {
         return send.withMoreFields(out -> out.put(SendMessageRequestHeader.CAN_LEAVE, true));
+    }
+
+    @Test
+    void aLockIsAnsweredInTimeDuringASlowHandOver() {
+        for (boolean asksSlave : List.of(true, false)) {
+            play(
+                    client -> {
+                        BrokerHost asked = asksSlave ? slave : master;
+                        assertAnswer(
+                                ResponseCode.SUCCESS, call(client, asked, message(TOPIC, "a")));
+                        handOverSlowly();
+                        cluster.await("it has resigned", () -> !cluster.isElected(master));
+
+                        assertAnswer(ResponseCode.SERVICE_NOT_AVAILABLE, lock(client, asked));
+                        cluster.pass(5);
+                        assertAnswer(ResponseCode.SUCCESS, lock(client, asked));
+                    });
+        }
+    }
+
+    /** The master may have granted the first. The second waits for that answer. */
+    @Test
+    void locksAreAnsweredInTimeWhileTheMasterIsSlow() {
+        play(
+                client -> {
+                    cluster.separate(slave, List.of(master.ip()), 1500 * Timeline.MILLISECOND);
+                    var first = lock(client, slave);
+                    cluster.time.sleep(300 * Timeline.MILLISECOND);
+                    var second = lock(client, slave);
+
+                    assertAnswer(ResponseCode.SYSTEM_ERROR, first);
+                    assertAnswer(ResponseCode.SYSTEM_ERROR, second);
+                    cluster.pass(5);
+                    assertAnswer(ResponseCode.SUCCESS, lock(client, slave));
+                });
+    }
+
+    /** With the timeout of Apache's clients. */
+    private static CompletableFuture<RemotingCommand> lock(Caller client, BrokerHost broker) {
+        var queues = List.of(new MessageQueue(TOPIC, BrokerHost.NAME, 0));
+        byte[] body = new LockBatchRequestBody("orderly", "first", queues, false).toJson();
+        var request = RemotingCommand.request(RequestCode.LOCK_BATCH_MQ, CommandHeader.EMPTY, body);
+        return client.call(broker.address(), request, Duration.ofSeconds(1));
     }
 
     private void handOverSlowly() {
