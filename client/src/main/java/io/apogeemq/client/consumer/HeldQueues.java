@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,10 @@ final class HeldQueues {
     private final Object storeLock = new Object();
     private final ConcurrentMap<MessageQueue, HeldQueue> table = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, TopicRates> rates = new ConcurrentHashMap<>();
+
+    /** Queues that it has failed to take. Their broker may have granted the lock all the same. */
+    private final Set<MessageQueue> notTaken = ConcurrentHashMap.newKeySet();
+
     private volatile boolean closing;
 
     /** Starts pulling a queue. */
@@ -127,6 +132,7 @@ final class HeldQueues {
                 isChanged |= giveUp(held);
             }
         }
+        unlockNotTaken(queue -> queue.topic().equals(topic) && !share.contains(queue));
         health.clearIf(
                 part ->
                         part.topic().equals(topic)
@@ -292,6 +298,16 @@ final class HeldQueues {
         }
         prepared.join();
         table.values().forEach(this::leave);
+        unlockNotTaken(any -> true);
+    }
+
+    /** Otherwise the next consumer would wait until the lock expires. */
+    private void unlockNotTaken(Predicate<MessageQueue> isGivenUp) {
+        for (MessageQueue queue : notTaken) {
+            if (isGivenUp.test(queue) && notTaken.remove(queue) && !table.containsKey(queue)) {
+                locks.ifPresent(queueLocks -> queueLocks.unlock(queue));
+            }
+        }
     }
 
     private HeldQueue held(MessageQueue queue, long offset) {
@@ -350,6 +366,7 @@ final class HeldQueues {
      */
     private Map<MessageQueue, CompletableFuture<Optional<HeldQueue>>> take(
             List<MessageQueue> wanted) {
+        wanted.forEach(notTaken::remove);
         Map<MessageQueue, CompletableFuture<Optional<HeldQueue>>> taking = new HashMap<>();
         for (List<MessageQueue> ofOneBroker : QueueLocks.byBroker(wanted)) {
             long lockEnd = connections.clock().nanoTime() + timings.lockLife().toNanos();
@@ -452,6 +469,7 @@ final class HeldQueues {
             long limitMillis = connections.requestTimeout().toMillis() * LIMITS_TO_WAIT;
             return taking.get(limitMillis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
+            notTaken.add(queue);
             onFailure.accept(e.getCause());
             log.warn(
                     "queue not assigned yet, retrying soon group={} queue={} reason={}",

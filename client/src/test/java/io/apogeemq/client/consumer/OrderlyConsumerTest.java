@@ -265,6 +265,58 @@ class OrderlyConsumerTest {
         assertTrue(broker.events.indexOf("unlock 0") < broker.events.indexOf("unregister"));
     }
 
+    @Test
+    void unlocksALostQueueWhoseLockWasGrantedWithoutItsKnowledge() {
+        broker.addTopic(TOPIC, 2);
+        broker.hidesGrants = true;
+        PushConsumer consumer = start(builder().orderly(this::collect));
+        await().until(() -> broker.locks().containsKey(ScriptedBroker.queue(TOPIC, 1)));
+
+        broker.addStranger("~stranger"); // takes the second half: queue 1
+
+        await().until(() -> broker.events.contains("unlock 1"));
+        assertEquals(consumer.clientId(), broker.locks().get(Q0));
+    }
+
+    @Test
+    void unlocksWhenItIsClosedBeforeItKnowsOfItsLock() {
+        broker.addTopic(TOPIC, 1);
+        broker.hidesGrants = true;
+        PushConsumer consumer = start(builder().orderly(this::collect));
+        await().until(() -> broker.locks().containsKey(Q0));
+
+        consumer.close();
+
+        await().until(() -> broker.locks().isEmpty());
+    }
+
+    @Test
+    void keepsALockThatItGetsAtTheSecondTryUntilItsListenerIsDone() throws Exception {
+        broker.addTopic(TOPIC, 2);
+        broker.send(TOPIC, 1, 1);
+        broker.locksToFail.set(1);
+        CountDownLatch inListener = new CountDownLatch(1);
+        CountDownLatch mayPass = new CountDownLatch(1);
+        PushConsumer consumer =
+                start(
+                        builder()
+                                .orderly(
+                                        message -> {
+                                            inListener.countDown();
+                                            mayPass.await();
+                                            return collect(message);
+                                        }));
+        assertTrue(inListener.await(10, TimeUnit.SECONDS));
+
+        broker.addStranger("~stranger");
+        await().until(() -> isBeingReleased(consumer, ScriptedBroker.queue(TOPIC, 1)));
+        mayPass.countDown();
+
+        await().until(() -> broker.events.contains("unlock 1"));
+        assertTrue(broker.events.contains("commit 1=1"));
+        assertTrue(broker.events.indexOf("commit 1=1") < broker.events.indexOf("unlock 1"));
+    }
+
     private boolean isBeingReleased(PushConsumer consumer, MessageQueue queue) {
         RemotingCommand request =
                 RemotingCommand.request(

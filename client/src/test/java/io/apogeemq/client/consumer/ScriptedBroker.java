@@ -98,6 +98,9 @@ final class ScriptedBroker implements AutoCloseable {
     /** Queues whose next commit is confirmed, but not stored. */
     final Set<MessageQueue> losesNextCommit = ConcurrentHashMap.newKeySet();
 
+    /** Whether locks are granted but answered with an error, as by a slave whose master is slow. */
+    volatile boolean hidesGrants;
+
     /** The answer to every question whether a filter is valid. */
     volatile int checkCode = ResponseCode.SUCCESS;
 
@@ -441,6 +444,10 @@ final class ScriptedBroker implements AutoCloseable {
             } else {
                 refusedLocks.incrementAndGet();
             }
+        }
+        if (hidesGrants) {
+            reply.fail(ResponseCode.SYSTEM_ERROR, "as scripted");
+            return;
         }
         reply.send(
                 RemotingCommand.response(
