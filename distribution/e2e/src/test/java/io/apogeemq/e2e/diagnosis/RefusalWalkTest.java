@@ -23,6 +23,7 @@ import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.console.ConsoleCluster;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.replication.BrokerGroup;
@@ -51,6 +52,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -184,17 +186,12 @@ class RefusalWalkTest {
         for (String topic : List.of("Mails", "Orders")) {
             patient.createTopic(topic, 1);
             patient.send(topic, 32);
-            var pop =
-                    new PopMessageRequestHeader(
-                            "G", topic, 0, 32, 60_000, 0, 0, 0, "", "*", false, "", false);
-            for (int i = 0; i < 3; i++) {
-                client.call(
-                                broker,
-                                RemotingCommand.request(RequestCode.POP_MESSAGE, pop),
-                                Deadline.LONG)
-                        .join()
-                        .release();
-            }
+        }
+        var leased = new AtomicInteger(); // a pop may come before the queue has all messages
+        Deadline.await(() -> leased.addAndGet(pop(broker, "Mails")) == 32, leased::toString);
+
+        for (int i = 0; i < 3; i++) {
+            assertEquals(0, pop(broker, "Orders"));
         }
 
         awaitSaid("TOO_MANY_LEASES (topic Orders, group G");
@@ -307,6 +304,15 @@ class RefusalWalkTest {
                     .join()
                     .release();
         }
+    }
+
+    private int pop(String broker, String topic) {
+        var header =
+                new PopMessageRequestHeader(
+                        "G", topic, 0, 32, 600_000, 0, 0, 0, "", "*", false, "", false);
+        var request = RemotingCommand.request(RequestCode.POP_MESSAGE, header);
+        byte[] records = Response.take(client.call(broker, request, Deadline.LONG).join()).body();
+        return RecordDecoder.decodeAll(records).size();
     }
 
     private void awaitSaid(String... parts) {
