@@ -772,7 +772,6 @@
                 <!-- These need the servers: distribution/checks/check-tools installs them. -->
                 <test.mariadb>true</test.mariadb>
                 <test.postgres>true</test.postgres>
-                <test.compilers>-XX:TieredStopAtLevel=4</test.compilers>
             </properties>
             <build>
                 <plugins>

@@ -1,7 +1,6 @@
 package io.apogeemq.tiers;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,9 +9,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The parts of the release gate, as {@value #FILE} lists them. That file explains its format. */
+/** The parts of the release gate, the long run and the benchmarks, as {@value #FILE} lists them. That file explains its format. */
 final class GatePlan {
     static final String FILE = "distribution/checks/gate.txt";
+    static final String GATE = "gate";
     private static final String ROOT = "io.apogeemq.";
 
     /**
@@ -27,80 +27,100 @@ final class GatePlan {
         }
     }
 
-    /** What must be there before a part runs. */
-    enum Need {
+    /** What a part needs, or how it runs. */
+    enum Mark {
         TOOLS,
-        RELEASE
+        RELEASE,
+        IDLE
+    }
+
+    record Part(String name, String suite, Set<Mark> marks, List<Step> steps) {
+        boolean hasCommands() {
+            return steps.stream().anyMatch(Step::isCommand);
+        }
     }
 
     private final List<TestSource> classes;
     private final List<TestSource> unassigned;
-    private final Map<String, List<Step>> parts = new LinkedHashMap<>();
-    private final Map<String, Set<Need>> needs = new HashMap<>();
+    private final List<Part> parts = new ArrayList<>();
     private final List<Step> explorations = new ArrayList<>();
+    private String suite = GATE;
 
     /** @throws IllegalArgumentException if a line is malformed, or names no test */
     GatePlan(String text, List<TestSource> classes) {
         this.classes = classes;
-        unassigned = new ArrayList<>(classes);
+        unassigned = new ArrayList<>(classes.stream().filter(TestSource::hasMoreAtNight).toList());
         List<List<String>> lines = lines(text);
         lines.stream()
                 .filter(line -> line.get(0).equals("tests"))
                 .flatMap(line -> line.stream().skip(1))
                 .filter(word -> !word.startsWith("-") && !word.contains("*"))
                 .forEach(word -> unassigned.remove(named(word)));
-        List<Step> part = null;
-        for (List<String> line : lines) {
-            List<String> words = line.subList(1, line.size());
-            if (words.isEmpty() || (part == null && !line.get(0).equals("part"))) {
-                throw malformed(String.join(" ", line), "is incomplete, or belongs to no part");
-            }
-            switch (line.get(0)) {
-                case "part" -> part = beginPart(words);
-                case "command" -> part.add(new Step(words, Map.of()));
-                case "tests" -> part.add(tests(words));
-                case "explore" -> explorations.add(tests(words));
-                default ->
-                        throw malformed(line.get(0), "is none of part, command, tests and explore");
-            }
+        lines.forEach(this::read);
+    }
+
+    private void read(List<String> line) {
+        List<String> words = line.subList(1, line.size());
+        if (words.isEmpty()) {
+            throw malformed(line.get(0), "is incomplete");
+        }
+        switch (line.get(0)) {
+            case "suite" -> suite = words.get(0);
+            case "part" -> parts.add(newPart(words));
+            case "command" -> add(new Step(words, Map.of()), line);
+            case "tests" -> add(tests(words), line);
+            case "explore" -> explorations.add(tests(words));
+            default ->
+                    throw malformed(
+                            line.get(0), "is none of suite, part, command, tests and explore");
         }
     }
 
-    List<String> partNames() {
-        return List.copyOf(parts.keySet());
-    }
-
-    List<Step> steps(String part) {
-        if (!parts.containsKey(part)) {
-            throw new IllegalArgumentException(
-                    "The gate has no part '"
-                            + part
-                            + "'. It has: "
-                            + String.join(" ", partNames()));
+    /** A command may build the checkout again, under the tests that follow it. */
+    private void add(Step step, List<String> line) {
+        if (parts.isEmpty()) {
+            throw malformed(String.join(" ", line), "belongs to no part");
         }
-        return parts.get(part);
+        List<Step> steps = parts.get(parts.size() - 1).steps();
+        if (steps.stream().anyMatch(it -> it.isCommand() != step.isCommand())) {
+            throw malformed(String.join(" ", line), "mixes commands and tests in one part");
+        }
+        steps.add(step);
     }
 
-    Set<Need> needs(String part) {
-        return needs.get(part);
+    /** @param names of suites and parts; the result has the order of the file */
+    List<Part> parts(List<String> names) {
+        List<String> known =
+                parts.stream().flatMap(it -> Stream.of(it.suite, it.name)).distinct().toList();
+        for (String name : names) {
+            if (!known.contains(name)) {
+                throw new IllegalArgumentException(
+                        "There is no suite or part '%s'. There are: %s"
+                                .formatted(name, String.join(" ", known)));
+            }
+        }
+        return parts.stream()
+                .filter(it -> names.contains(it.name) || names.contains(it.suite))
+                .toList();
     }
 
     List<Step> explorations() {
         return explorations;
     }
 
-    /** The classes and methods that no part runs. */
+    /** The classes and methods that neither {@code .ci/run} nor a part runs in full. */
     List<String> forgotten() {
         Set<String> run = new HashSet<>();
-        for (List<Step> part : parts.values()) {
-            part.forEach(step -> step.tests().values().forEach(test -> run.addAll(oneByOne(test))));
-        }
+        parts.stream()
+                .flatMap(part -> part.steps.stream())
+                .flatMap(step -> step.tests.values().stream())
+                .forEach(test -> run.addAll(oneByOne(test)));
         List<String> forgotten = new ArrayList<>();
         for (TestSource test : classes) {
             if (unassigned.contains(test)) {
                 forgotten.add(test.name());
             } else if (!run.contains(test.name())) {
-                test.testMethods().forEach(method -> forgotten.add(test.name() + "#" + method));
+                test.methodsOfTheNight().forEach(it -> forgotten.add(test.name() + "#" + it));
             }
         }
         forgotten.removeAll(run);
@@ -123,16 +143,17 @@ final class GatePlan {
                 .toList();
     }
 
-    private List<Step> beginPart(List<String> words) {
-        Set<Need> needed = needs.computeIfAbsent(words.get(0), name -> new HashSet<>());
+    private Part newPart(List<String> words) {
+        Set<Mark> marks = new HashSet<>();
         for (String word : words.subList(1, words.size())) {
             switch (word) {
-                case "+tools" -> needed.add(Need.TOOLS);
-                case "+release" -> needed.add(Need.RELEASE);
-                default -> throw malformed(word, "is neither +tools nor +release");
+                case "+tools" -> marks.add(Mark.TOOLS);
+                case "+release" -> marks.add(Mark.RELEASE);
+                case "+idle" -> marks.add(Mark.IDLE);
+                default -> throw malformed(word, "is none of +tools, +release and +idle");
             }
         }
-        return parts.computeIfAbsent(words.get(0), name -> new ArrayList<>());
+        return new Part(words.get(0), suite, marks, new ArrayList<>());
     }
 
     private Step tests(List<String> words) {
@@ -142,7 +163,7 @@ final class GatePlan {
             if (word.startsWith("-")) {
                 options.add(word);
             } else if (word.contains("*")) {
-                take(word).forEach(test -> tests.put(test, test.name()));
+                take(word).forEach(test -> tests.put(test, test.testsOfTheNight()));
             } else {
                 TestSource test = named(word);
                 if (tests.put(test, test.name() + word.replaceFirst("[^#]*", "")) != null) {

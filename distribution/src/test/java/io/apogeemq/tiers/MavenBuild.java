@@ -5,6 +5,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -29,12 +30,15 @@ final class MavenBuild implements Build {
                     "-Dfailsafe.failIfNoSpecifiedTests=false",
                     "-Djunit.jupiter.execution.timeout.threaddump.enabled=true");
 
+    private final List<String> launcher;
     private final Path logs;
     private final PrintStream out;
     private int runs;
     private boolean isPackaged;
 
-    MavenBuild(Path logs, PrintStream out) {
+    /** @param launcher the words before the command, such as those that lower its priority */
+    MavenBuild(List<String> launcher, Path logs, PrintStream out) {
+        this.launcher = launcher;
         this.logs = logs;
         this.out = out;
     }
@@ -45,8 +49,10 @@ final class MavenBuild implements Build {
         runs++;
         Path log = logs.resolve("maven-" + runs + ".log");
         Path results = Files.createFile(logs.resolve("results-" + runs + ".tsv"));
-        List<String> command = new ArrayList<>(COMMAND);
+        List<String> command = new ArrayList<>(launcher);
+        command.addAll(COMMAND);
         command.add("-Dtest.results=" + results.toAbsolutePath());
+        command.add("-DtempDir=surefire-" + logs.getFileName()); // a run deletes it at its end
         if (isPackaged) {
             // New jars would make Maven compile every module again.
             command.add("-Dmaven.compiler.useIncrementalCompilation=false");
@@ -69,6 +75,15 @@ final class MavenBuild implements Build {
         }
         isPackaged |= arguments.contains("verify");
         return true;
+    }
+
+    /** Surefire's limit for a module is a second line only, since it does not always end a JVM. */
+    static List<String> timeLimits(int minutesOfATest) {
+        long secondsOfAModule = Duration.ofMinutes(4L * minutesOfATest).toSeconds();
+        return List.of(
+                "-Djunit.jupiter.execution.timeout.default=" + minutesOfATest + "m",
+                "-Dsurefire.timeout=" + secondsOfAModule,
+                "-Dfailsafe.timeout=" + secondsOfAModule);
     }
 
     /** Keeps the last value of each property. Releases of Maven differ in which one they take. */

@@ -1,6 +1,7 @@
 package io.apogeemq.tiers;
 
 import io.apogeemq.tiers.ClassResult.Outcome;
+import io.apogeemq.tiers.GatePlan.Part;
 import io.apogeemq.tiers.GatePlan.Step;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,23 +21,21 @@ import java.util.stream.Stream;
 final class ReleaseGate {
     private static final String NOT_RUN = "NOT_RUN";
 
-    private final GatePlan plan;
     private final InputHashes hashes;
     private final Path records;
     private final List<String> options;
 
     /** @param options the user's options for Maven; what passes with them counts only for them */
-    ReleaseGate(GatePlan plan, InputHashes hashes, Path records, List<String> options) {
-        this.plan = plan;
+    ReleaseGate(InputHashes hashes, Path records, List<String> options) {
         this.hashes = hashes;
         this.records = records;
         this.options = options;
     }
 
     /** @param arguments what Maven gets for every step */
-    void run(String part, List<String> arguments, TestRun tests, RunReport report)
+    void run(Part part, List<String> arguments, TestRun tests, RunReport report)
             throws IOException, InterruptedException {
-        for (Step step : plan.steps(part)) {
+        for (Step step : part.steps()) {
             List<Check> due = new ArrayList<>();
             for (Check check : checks(step).filter(it -> !it.hasPassed()).toList()) {
                 if (check.outcome().equals(Outcome.FAILED.name())) {
@@ -106,12 +105,12 @@ final class ReleaseGate {
         }
     }
 
-    boolean hasPassed(String part) {
+    boolean hasPassed(Part part) {
         return checks(part).stream().allMatch(Check::hasPassed);
     }
 
     /** The counts of a part, and below them what has run without passing. */
-    String status(String part, boolean listsAllThatIsLeft) {
+    String status(Part part, boolean listsAllThatIsLeft) {
         List<Check> checks = checks(part);
         long passed = checks.stream().filter(Check::hasPassed).count();
         StringBuilder text =
@@ -119,7 +118,7 @@ final class ReleaseGate {
                         String.format(
                                 Locale.ROOT,
                                 "%-18s %3d of %3d passed\n",
-                                part,
+                                part.name(),
                                 passed,
                                 checks.size()));
         for (Check check : checks) {
@@ -131,8 +130,8 @@ final class ReleaseGate {
         return text.toString();
     }
 
-    private List<Check> checks(String part) {
-        return plan.steps(part).stream().flatMap(this::checks).toList();
+    private List<Check> checks(Part part) {
+        return part.steps().stream().flatMap(this::checks).toList();
     }
 
     private Stream<Check> checks(Step step) {

@@ -38,9 +38,9 @@ class ReleaseGateTest {
         append("docs/page.md", "words");
         append(
                 TESTS + "ATest.java",
-                "\n    @Test\n    void one() {}\n    @Test\n    void two() {}");
-        append(TESTS + "BTest.java", "ATest.help();");
-        append(TESTS + "CIT.java", "Pages.read();\n    // unlike ATest");
+                "@GateOnly\nclass ATest {\n    @Test\n    void one() {}\n    @Test\n    void two() {}");
+        append(TESTS + "BTest.java", "@GateOnly\nATest.help();");
+        append(TESTS + "CIT.java", "@Nightly\nPages.read();\n    // unlike ATest");
         append(TESTS + "Pages.java", "read(\"docs/page.md\");");
     }
 
@@ -62,7 +62,7 @@ class ReleaseGateTest {
         build.interruptedAt = "";
 
         assertEquals(List.of("BTest", "CIT"), run());
-        assertTrue(gate().hasPassed("all"));
+        assertTrue(hasPassed());
     }
 
     @Test
@@ -87,7 +87,7 @@ class ReleaseGateTest {
                         "all 1 of 3 passed",
                         " failed: io.apogeemq.p.ATest",
                         " not shown: io.apogeemq.p.CIT"),
-                gate().status("all", false).replaceAll(" +", " ").lines().toList());
+                gate().status(part(), false).replaceAll(" +", " ").lines().toList());
         assertEquals(List.of("CIT"), run());
         assertFalse(report.isGreen());
         assertEquals(List.of("ATest", "BTest"), runAfterChanging(TESTS + "ATest.java"));
@@ -100,15 +100,15 @@ class ReleaseGateTest {
 
         run();
 
-        assertFalse(report.isGreen() || gate().hasPassed("all"));
+        assertFalse(report.isGreen() || hasPassed());
     }
 
     @Test
     void stopsWhenTheCheckoutChanges() {
-        plan = "part all\ncommand rm " + root.resolve("docs/page.md") + "\ntests p.*";
+        plan = "part all\ncommand rm " + root.resolve("docs/page.md") + "\ncommand true";
 
-        assertThrows(IllegalArgumentException.class, this::run);
-        assertEquals(List.of(), build.ran);
+        String message = assertThrows(IllegalArgumentException.class, this::run).getMessage();
+        assertTrue(message.contains("page.md has changed"), message);
     }
 
     @Test
@@ -118,7 +118,7 @@ class ReleaseGateTest {
         run();
 
         assertFalse(report.isGreen());
-        assertFalse(gate().hasPassed("all"));
+        assertFalse(hasPassed());
     }
 
     @Test
@@ -130,7 +130,7 @@ class ReleaseGateTest {
 
         plan = "part all\ncommand false";
         run();
-        assertFalse(report.isGreen() || gate().hasPassed("all"));
+        assertFalse(report.isGreen() || hasPassed());
     }
 
     @Test
@@ -143,11 +143,39 @@ class ReleaseGateTest {
     }
 
     @Test
+    void aPatternLeavesOutWhatCiHasRunAndANameDoesNot() throws IOException {
+        String byDay = "\n    @Test\n    void byDay() {}\n";
+        append(TESTS + "DayTest.java", byDay);
+        append(TESTS + "MixedTest.java", byDay + "\n    @Test\n    @GateOnly\n    void more() {}");
+        plan = "part all\ntests p.*y*";
+        assertThrows(IllegalArgumentException.class, this::part);
+
+        plan = "part all\ntests p.M* DayTest";
+        assertEquals(
+                List.of("io.apogeemq.p.MixedTest#more", "io.apogeemq.p.DayTest"),
+                List.copyOf(part().steps().get(0).tests().values()));
+    }
+
+    @Test
+    void aSuiteStandsForItsParts() throws IOException {
+        plan = "part a\ntests ATest\nsuite long\npart b\ntests BTest\npart c\ntests CIT";
+        var read = new GatePlan(plan, new TestSources(root).testClasses());
+
+        assertEquals(List.of("a"), names(read.parts(List.of(GatePlan.GATE))));
+        assertEquals(List.of("a", "b", "c"), names(read.parts(List.of("long", "a"))));
+        assertThrows(IllegalArgumentException.class, () -> read.parts(List.of("d")));
+    }
+
+    private static List<String> names(List<GatePlan.Part> parts) {
+        return parts.stream().map(GatePlan.Part::name).toList();
+    }
+
+    @Test
     void refusesNamesThatAreGone() {
         for (String name : List.of("DTest", "ATest#three", "q.*")) {
             plan = "part all\ntests " + name;
 
-            String message = assertThrows(IllegalArgumentException.class, this::gate).getMessage();
+            String message = assertThrows(IllegalArgumentException.class, this::part).getMessage();
             assertTrue(message.contains("'" + name + "'"), message);
         }
     }
@@ -157,14 +185,16 @@ class ReleaseGateTest {
         Random random = new Random(TestSeed.get());
         List<TestSource> classes = new TestSources(root).testClasses();
         String[] pieces =
-                "\npart ,\r\ntests ,\ncommand ,\n, ,ATest,#,one,+,*,p.,-Dx,(,\\E".split(",", -1);
+                "\nsuite ,\npart ,\r\ntests ,\ncommand ,\n, ,ATest,#,one,+,*,p.,-Dx,(,\\E"
+                        .split(",", -1);
         for (int round = 0; round < 2000; round++) {
             String text =
                     random.ints(6, 0, pieces.length)
                             .mapToObj(it -> pieces[it])
                             .collect(Collectors.joining("", "part a\ntests ", ""));
             try {
-                assertFalse(new GatePlan(text, classes).steps("a").get(0).isCommand(), text);
+                assertFalse(
+                        new GatePlan(text, classes).parts(List.of("a")).get(0).hasCommands(), text);
             } catch (IllegalArgumentException e) {
                 assertTrue(e.getMessage().startsWith(GatePlan.FILE), text);
             }
@@ -181,7 +211,7 @@ class ReleaseGateTest {
         report = new RunReport(System.out, root);
         gate(options)
                 .run(
-                        "all",
+                        part(),
                         List.of(),
                         new TestRun(build, root, root.resolve("logs"), report),
                         report);
@@ -189,12 +219,16 @@ class ReleaseGateTest {
     }
 
     private ReleaseGate gate(String... options) throws IOException {
-        var sources = new TestSources(root);
-        return new ReleaseGate(
-                new GatePlan(plan, sources.testClasses()),
-                new InputHashes(root, files, sources),
-                root.resolve("gate"),
-                List.of(options));
+        var hashes = new InputHashes(root, files, new TestSources(root));
+        return new ReleaseGate(hashes, root.resolve("gate"), List.of(options));
+    }
+
+    private GatePlan.Part part() throws IOException {
+        return new GatePlan(plan, new TestSources(root).testClasses()).parts(List.of("all")).get(0);
+    }
+
+    private boolean hasPassed() throws IOException {
+        return gate().hasPassed(part());
     }
 
     private void append(String name, String text) throws IOException {

@@ -78,10 +78,14 @@ final class RunReport {
 
     /** An exceeded budget only warns, because machines differ. */
     void print(Duration budget) {
-        printCosts();
         if (elapsed().compareTo(budget) > 0) {
-            out.println("Warning: that is more than the budget of " + minutes(budget) + ".");
+            out.println("Warning: this run took more than its budget of " + minutes(budget) + ".");
         }
+        print();
+    }
+
+    void print() {
+        printCosts();
         for (ClassResult result : results) {
             if (result.outcome() == ClassResult.Outcome.NOT_SHOWN) {
                 out.println("NOT SHOWN: " + result.name() + ": " + result.reason());
@@ -107,7 +111,7 @@ final class RunReport {
         if (!results.isEmpty()) {
             out.println(
                     "The tests took "
-                            + sum(ClassResult::cpuMillis) / 1000
+                            + cpuSeconds()
                             + " CPU seconds. These classes took the most:");
         }
         results.stream()
@@ -136,11 +140,15 @@ final class RunReport {
         return results.stream().mapToLong(count).sum();
     }
 
+    long cpuSeconds() {
+        return sum(ClassResult::cpuMillis) / 1000;
+    }
+
     Duration elapsed() {
         return Duration.ofNanos(System.nanoTime() - startNanos);
     }
 
-    private static String minutes(Duration time) {
+    static String minutes(Duration time) {
         return String.format(Locale.ROOT, "%d:%02d", time.toMinutes(), time.toSecondsPart());
     }
 }

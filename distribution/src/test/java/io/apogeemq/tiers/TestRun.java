@@ -26,6 +26,19 @@ final class TestRun {
         this.report = report;
     }
 
+    /** One that runs Maven, with a new folder for its logs in {@code target/test-runs}. */
+    static TestRun ofMaven(String name, List<String> launcher, Path root, RunReport report)
+            throws IOException {
+        Path runs = Files.createDirectories(root.resolve("target/test-runs"));
+        int number = 1;
+        while (Files.exists(runs.resolve(name + "-" + number))) {
+            number++;
+        }
+        Path logs = Files.createDirectory(runs.resolve(name + "-" + number));
+        report.say("Maven's output and the results of all classes go to " + root.relativize(logs));
+        return new TestRun(new MavenBuild(launcher, logs, System.out), root, logs, report);
+    }
+
     /** Runs the tests that the arguments choose. */
     void run(List<String> arguments) throws IOException, InterruptedException {
         run(arguments, Map.of(), result -> {});

@@ -25,6 +25,8 @@ public record TestSource(Path file, String name, String parent, String code) {
     private static final Pattern PARENT =
             Pattern.compile("\\n(?:[a-z]+ )*class \\w+ extends (\\w+)");
     private static final String OF_THE_GATE = "GateOnly|Nightly|Unsteady";
+    private static final Pattern ASKS_FOR_THE_NIGHT =
+            Pattern.compile("Nightly\\.IS_ON|getBoolean\\(\"nightly\"\\)");
 
     static TestSource read(Path folder, Path file) throws IOException {
         String path = folder.relativize(file).toString();
@@ -66,15 +68,38 @@ public record TestSource(Path file, String name, String parent, String code) {
         return isTagged(OF_THE_GATE, method);
     }
 
+    /** Whether the class has tests or cases that {@code .ci/run} leaves out. */
+    boolean hasMoreAtNight() {
+        return differsAsAWhole() || !gateMethods().isEmpty();
+    }
+
+    /** The tests that {@code .ci/run} leaves out or plays with fewer cases, as {@link Build#only} takes them. */
+    String testsOfTheNight() {
+        return differsAsAWhole() ? name : name + "#" + String.join("+", gateMethods());
+    }
+
+    /** The same as names of methods. */
+    List<String> methodsOfTheNight() {
+        return differsAsAWhole() ? testMethods() : gateMethods();
+    }
+
+    private boolean differsAsAWhole() {
+        return isTagged(OF_THE_GATE) || ASKS_FOR_THE_NIGHT.matcher(code).find();
+    }
+
+    private List<String> gateMethods() {
+        return testMethods().stream().filter(this::isGateOnly).toList();
+    }
+
     /** Whether the class has one of these annotations, which are written as {@code A|B}. */
     boolean isTagged(String annotations) {
-        return Pattern.compile("(?m)^@(" + annotations + ")$").matcher(code).find();
+        return Pattern.compile("(?m)^@(" + annotations + ")( //.*)?$").matcher(code).find();
     }
 
     /** Whether the class or this method has one of them. */
     public boolean isTagged(String annotations, String method) {
         String onMethod =
-                "(?m)^ +@(" + annotations + ")\\n(.+\\n)*? +\\w[^=(\\n]* " + method + "\\(";
+                "(?m)^ +@(" + annotations + ")( //.*)?\\n(.+\\n)*? +\\w[^=(\\n]* " + method + "\\(";
         return isTagged(annotations) || Pattern.compile(onMethod).matcher(code).find();
     }
 }

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,7 +20,7 @@ public final class TestSources {
             Pattern.compile("(?<![\\w.])(io\\.apogeemq\\.[a-z0-9.]+)?[A-Z]\\w*");
 
     private final Map<String, TestSource> byName = new TreeMap<>();
-    private final Map<String, List<TestSource>> named = new HashMap<>();
+    private final Map<String, List<TestSource>> named = new ConcurrentHashMap<>();
 
     public TestSources(Path root) throws IOException {
         Matcher modules = MODULE.matcher(Files.readString(root.resolve("pom.xml")));

@@ -47,6 +47,20 @@ class TierRulesTest {
         assertEquals(List.of(), plan.forgotten(), "Add these to " + GatePlan.FILE);
     }
 
+    /** The gate finds those tests in the text, so it would skip one that it can't read. */
+    @Test
+    void everyMarkOfTheGateIsOnATestMethodOrItsClass() {
+        Pattern onMember = Pattern.compile("(?m)^ +@(GateOnly|Nightly|Unsteady)\\b");
+        assertNone(
+                sources.testClasses().stream()
+                        .filter(it -> !it.testsOfTheNight().equals(it.name()))
+                        .filter(
+                                it ->
+                                        onMember.matcher(it.code()).results().count()
+                                                != it.methodsOfTheNight().size()),
+                "Mark the whole class");
+    }
+
     @Test
     void everyTestIsInAClassThatMavenRuns() {
         assertNone(

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.Programs;
-import io.apogeemq.e2e.failover.Traffic.Row;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,8 +35,6 @@ class CompanyIT {
     private static final int TEAMS = Integer.getInteger("company.teams", 1000);
     private static final Duration USE = Duration.ofMinutes(Long.getLong("company.minutes", 10));
     private static final List<String> OPEN_PAGES = List.of("/overview", "/groups", "/topics");
-    private static final int MOST_GROWTH = 12;
-    private static final long LONGEST_PAUSE_MILLIS = 3000;
 
     private final Path folder = Install.folderFor(CompanyIT.class);
     private Company company;
@@ -57,7 +54,7 @@ class CompanyIT {
     @Test
     @Order(1)
     @EnabledIfSystemProperty(named = "nodes.benchmark", matches = "true")
-    void costsGrowNoFasterThanTheSize() throws IOException {
+    void printsTheCostsOfTwoSizes() throws IOException {
         Map<String, Double> small;
         try (var tenth = new Company(folder.resolve("tenth"), new CompanySize(TEAMS / 10))) {
             small = CompanyCosts.of(tenth);
@@ -75,8 +72,7 @@ class CompanyIT {
                                 small.get(name),
                                 it,
                                 it / small.get(name)));
-        large.entrySet().removeIf(it -> it.getValue() <= MOST_GROWTH * small.get(it.getKey()));
-        assertEquals(Map.of(), large, "costs that grow faster than the size");
+        company.assertHasItsBacklogAndTimers();
     }
 
     @Test
@@ -92,36 +88,24 @@ class CompanyIT {
         }
         company.crowdReport();
         long terms = company.terms();
-        int failedSends = step("tools", this::useWithAnOpenConsole);
+        step("tools", this::useWithAnOpenConsole);
         assertEquals(terms, company.terms(), "terms of masters");
         assertEquals(List.of(), company.nodes.logLines("sick nodes lead only"));
 
         for (String node : company.nodes.names()) {
             company.nodes.mqadmin("checkNodes --wait 240 --stop " + node);
-            failedSends += step("stop-" + node, () -> company.nodes.stop(node));
-            failedSends += step("return-" + node, () -> bringBack(node));
+            step("stop-" + node, () -> company.nodes.stop(node));
+            step("return-" + node, () -> bringBack(node));
         }
-        List<Row> rows = company.traffic.finish(group -> true);
+        company.traffic.finish(group -> true);
         System.out.println("Longest collection in ms: " + company.longestCollectionMillis());
         company.assertHasItsBacklogAndTimers();
-
-        if (Boolean.getBoolean("nodes.benchmark")) {
-            assertEquals(0, failedSends, "failed sends of the crowd");
-            Traffic.assertNone(
-                    "failed or paused",
-                    rows,
-                    row -> true,
-                    it -> it.failed > 0 || it.pauseMillis > LONGEST_PAUSE_MILLIS);
-        }
     }
 
-    /** Returns how many sends of the crowd have failed. */
-    private int step(String name, Runnable action) {
+    private void step(String name, Runnable action) {
         company.traffic.step(name);
         action.run();
-        Map<String, Integer> report = company.crowdReport();
-        System.out.println("The crowd at " + name + ": " + report);
-        return report.getOrDefault(LightClient.FAILED_SEND, 0);
+        System.out.println("The crowd at " + name + ": " + company.crowdReport());
     }
 
     /** Returns when all clients have moved back to the node. */

@@ -37,6 +37,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -64,7 +65,7 @@ class MoveBenchmarkIT {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     /** The times to the answer, from when each send was due. */
-    private record Latencies(long[] sortedNanos) {
+    private record Latencies(long[] sortedNanos, long failed) {
         double millisAt(double share) {
             return sortedNanos[(int) ((sortedNanos.length - 1) * share)] / 1e6;
         }
@@ -73,11 +74,12 @@ class MoveBenchmarkIT {
         public String toString() {
             return String.format(
                     Locale.ROOT,
-                    "p50 %.2f ms, p99 %.2f ms, max %.1f ms of %d sends",
+                    "p50 %.2f ms, p99 %.2f ms, max %.1f ms of %d sends, of which %d failed",
                     millisAt(0.5),
                     millisAt(0.99),
                     millisAt(1),
-                    sortedNanos.length);
+                    sortedNanos.length,
+                    failed);
         }
     }
 
@@ -210,6 +212,7 @@ class MoveBenchmarkIT {
     /** Sends 1 KiB at a steady rate, whether or not the earlier sends were answered. */
     private static Latencies send(Producer producer, BooleanSupplier isOver) {
         byte[] body = new byte[1024];
+        var failed = new LongAdder();
         List<CompletableFuture<Long>> all = new ArrayList<>();
         long began = System.nanoTime();
         do {
@@ -219,9 +222,14 @@ class MoveBenchmarkIT {
             }
             all.add(
                     producer.sendAsync(Message.of(TOPIC, body))
-                            .thenApply(it -> System.nanoTime() - due));
+                            .handle(
+                                    (receipt, failure) -> {
+                                        failed.add(failure == null ? 0 : 1);
+                                        return System.nanoTime() - due;
+                                    }));
         } while (!isOver.getAsBoolean());
-        return new Latencies(all.stream().mapToLong(CompletableFuture::join).sorted().toArray());
+        long[] nanos = all.stream().mapToLong(CompletableFuture::join).sorted().toArray();
+        return new Latencies(nanos, failed.sum());
     }
 
     private static HaStatus await(AdminClient admin, Predicate<HaStatus> condition) {
