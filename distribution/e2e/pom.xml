@@ -30,10 +30,6 @@
         <copy.kills>2</copy.kills>
         <!-- How many seeds DifferentialIT plays. -->
         <differential.seeds>3</differential.seeds>
-        <!-- SoakIT: how long it runs (0: not at all), messages a second, and the seed of its faults (0: any). -->
-        <soak.minutes>0</soak.minutes>
-        <soak.rate>2000</soak.rate>
-        <soak.seed>0</soak.seed>
         <!-- It has only tests. -->
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
@@ -202,12 +198,27 @@
     <build>
         <plugins>
             <plugin>
+                <groupId>org.codehaus.mojo</groupId>
+                <artifactId>build-helper-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <goals>
+                            <goal>add-test-source</goal>
+                        </goals>
+                        <configuration>
+                            <sources>peers/diary/java</sources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
                 <groupId>com.diffplug.spotless</groupId>
                 <artifactId>spotless-maven-plugin</artifactId>
                 <configuration>
                     <java>
                         <includes>
                             <include>src/test/java/**/*.java</include>
+                            <include>peers/diary/java/**/*.java</include>
                             <include>peers/spring/java/**/*.java</include>
                         </includes>
                     </java>
@@ -274,9 +285,6 @@
                         <dedup.kills>${dedup.kills}</dedup.kills>
                         <copy.kills>${copy.kills}</copy.kills>
                         <differential.seeds>${differential.seeds}</differential.seeds>
-                        <soak.minutes>${soak.minutes}</soak.minutes>
-                        <soak.rate>${soak.rate}</soak.rate>
-                        <soak.seed>${soak.seed}</soak.seed>
                         <test.postgres>${test.postgres}</test.postgres>
                         <apogeemq.archive>${project.basedir}/../target/apogeemq-${project.version}.tar.gz</apogeemq.archive>
                         <peer.rocketmq5.dir>${project.basedir}/peers/rocketmq5/target</peer.rocketmq5.dir>
@@ -311,7 +319,6 @@
                 <dedup.kills>20</dedup.kills>
                 <copy.kills>20</copy.kills>
                 <differential.seeds>200</differential.seeds>
-                <soak.minutes>60</soak.minutes>
             </properties>
             <dependencies>
                 <dependency>

@@ -4,7 +4,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
     <modelVersion>4.0.0</modelVersion>
 
-    <!-- ProgramsIT builds this. Without our parent, each starter gets the libraries that its users get. -->
+    <!-- ClientsIT builds this. Without our parent, each starter gets the libraries that its users get. -->
     <groupId>io.apogeemq.spring</groupId>
     <artifactId>applications</artifactId>
     <version>1</version>

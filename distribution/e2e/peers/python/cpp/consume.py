@@ -4,10 +4,20 @@ from cpp import configured
 from witness import accepts, group, note, run_until_end_of_input, settings, topic
 
 
+class RetryWantedError(Exception):
+    """It is false, since the client raises any other again inside a callback of C.
+
+    The result of that callback is then undefined, and now and then it means success.
+    """
+
+    def __bool__(self):
+        return False
+
+
 def listener(message):
     note("identified", message.body.decode(), message.id, message.commit_log_offset)
     if not accepts(message.body.decode(), message.reconsume_times):
-        raise RuntimeError("a retry is wanted")
+        raise RetryWantedError
 
 
 consumer = configured(PushConsumer(group))

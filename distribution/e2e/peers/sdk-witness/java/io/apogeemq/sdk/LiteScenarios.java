@@ -123,7 +123,7 @@ final class LiteScenarios {
         return builder;
     }
 
-    private static Object call(Object target, String name, Object... arguments) throws Exception {
+    static Object call(Object target, String name, Object... arguments) throws Exception {
         Method method =
                 Stream.of(target.getClass().getMethods())
                         .filter(

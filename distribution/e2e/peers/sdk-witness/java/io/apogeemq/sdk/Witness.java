@@ -46,7 +46,6 @@ public final class Witness {
                     entry("lite-push", LiteScenarios::push),
                     entry("refused", SendScenarios::refused),
                     entry("guide", GuideExample::play),
-                    entry("failover", FailoverScenario::run),
                     entry("broadcast", BroadcastScenario::run),
                     entry("default-clients", DefaultClientsScenario::run),
                     entry("instance", InstanceScenario::run));

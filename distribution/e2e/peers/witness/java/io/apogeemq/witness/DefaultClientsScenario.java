@@ -2,9 +2,12 @@ package io.apogeemq.witness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.apogeemq.diary.Diary;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
@@ -68,7 +71,7 @@ final class DefaultClientsScenario {
 
     private String run() throws Exception {
         configure(producer, "producer");
-        producer.setTransactionListener(new Committing());
+        producer.setTransactionListener(new Deciding());
         producer.start();
         awaitRoute(producer);
         if (IS_BY_SET) {
@@ -102,14 +105,7 @@ final class DefaultClientsScenario {
         startSendingBack();
         diary.repeat("sync", (body, key) -> checked(producer.send(message("spread", body))));
         diary.repeat("oneSet", (body, key) -> checked(producer.send(message("single", body))));
-        diary.repeat(
-                "checked",
-                (body, key) ->
-                        checked(producer.sendMessageInTransaction(message("halves", body), null)));
-        diary.repeat("timer", (body, key) -> sendTimer(body, key, 2000));
-        if (Boolean.getBoolean("traffic.longTimers")) {
-            diary.repeat("longTimer", (body, key) -> sendTimer(body, key, 150_000));
-        }
+        sendTimersAndOpenTransactions();
     }
 
     /** With a selector, the client does not try again. */
@@ -127,6 +123,87 @@ final class DefaultClientsScenario {
         startReplier();
         startSendingBack();
         startSenders();
+        if (Boolean.getBoolean("traffic.allKinds")) {
+            consumeOtherKinds();
+            sendOtherKinds();
+        }
+    }
+
+    private void consumeOtherKinds() throws Exception {
+        listen(consumer("special", 1, "packed", "unique"), "special", 1);
+        listen(popping(consumer("ranking", 1, "ranked")), "ranking", 1);
+        DefaultMQPushConsumer broadcasting = consumer("broadcast", 1, "packed");
+        setEnum(broadcasting, "setMessageModel", "BROADCASTING");
+        listen(broadcasting, "broadcast", 1);
+
+        DefaultMQPushConsumer failing = consumer("failing", 1, "doomed");
+        failing.setMaxReconsumeTimes(1);
+        failing.registerMessageListener(
+                (MessageListenerConcurrently)
+                        (messages, context) -> {
+                            context.setDelayLevelWhenNextConsume(1);
+                            return ConsumeConcurrentlyStatus.RECONSUME_LATER;
+                        });
+        failing.start();
+        DefaultMQPushConsumer dead = consumer("deadLetters", 1);
+        dead.subscribe("%DLQ%" + prefix + "failing", "*");
+        listen(dead, "deadLetters", 1);
+    }
+
+    /** The releases have that class in different packages. */
+    private static void setEnum(Object target, String setter, String value) throws Exception {
+        Method method =
+                Stream.of(target.getClass().getMethods())
+                        .filter(it -> it.getName().equals(setter))
+                        .findFirst()
+                        .orElseThrow();
+        method.invoke(target, method.getParameterTypes()[0].getField(value).get(null));
+    }
+
+    private void sendOtherKinds() throws Exception {
+        TransactionMQProducer deciding = sendTimersAndOpenTransactions();
+        diary.repeat(
+                "rolledBack",
+                (body, key) ->
+                        checked(deciding.sendMessageInTransaction(message("halves", body), key)));
+        Message filler = message("packed", Diary.FILLER.getBytes(UTF_8));
+        diary.repeat(
+                "batch",
+                (body, key) -> checked(producer.send(List.of(filler, message("packed", body)))));
+        diary.repeat(
+                "twice",
+                (body, key) -> {
+                    Message message = message("unique", body);
+                    message.setKeys(new String(body, UTF_8).replace(' ', '-'));
+                    checked(producer.send(message));
+                    return checked(producer.send(message));
+                });
+        diary.repeat(
+                "priority",
+                (body, key) -> {
+                    Message message = message("ranked", body);
+                    Message.class.getMethod("setPriority", int.class).invoke(message, key % 2);
+                    return checked(producer.send(message));
+                });
+        diary.repeat("doomed", (body, key) -> checked(producer.send(message("doomed", body))));
+    }
+
+    /** None of these sends is repeated, so a second copy is the broker's fault. */
+    private TransactionMQProducer sendTimersAndOpenTransactions() throws Exception {
+        var deciding = new TransactionMQProducer(prefix + "deciders", bench.user().hook());
+        configure(deciding, "producer");
+        deciding.setRetryTimesWhenSendFailed(0);
+        deciding.setTransactionListener(new Deciding());
+        deciding.start();
+        diary.repeat(
+                "checked",
+                (body, key) ->
+                        checked(deciding.sendMessageInTransaction(message("halves", body), key)));
+        diary.repeat("timer", (body, key) -> sendTimer(body, key, 2000));
+        if (Boolean.getBoolean("traffic.longTimers")) {
+            diary.repeat("longTimer", (body, key) -> sendTimer(body, key, 150_000));
+        }
+        return deciding;
     }
 
     /** On a busy machine, a cold JVM needs more than the default timeout for its first request. */
@@ -210,14 +287,17 @@ final class DefaultClientsScenario {
         open(member);
         listen(consumer("push", member, "spread", "single", "delayed", "halves"), "push", member);
         if (pops) {
-            DefaultMQPushConsumer popping = consumer("pop", member, "spread");
-            popping.getClass() // the client of 4.9 lacks the method
-                    .getMethod("setClientRebalance", boolean.class)
-                    .invoke(popping, false);
-            listen(popping, "pop", member);
+            listen(popping(consumer("pop", member, "spread")), "pop", member);
         }
         startOrderly(member);
         startPulling(member);
+    }
+
+    private static DefaultMQPushConsumer popping(DefaultMQPushConsumer consumer) throws Exception {
+        consumer.getClass() // the client of 4.9 lacks the method
+                .getMethod("setClientRebalance", boolean.class)
+                .invoke(consumer, false);
+        return consumer;
     }
 
     private void startOrderly(int member) throws Exception {
@@ -319,7 +399,7 @@ final class DefaultClientsScenario {
     private void got(List<MessageExt> messages, String group, int member) {
         for (MessageExt it : messages) {
             String place = it.getBrokerName() + "/" + it.getQueueId() + "@" + it.getQueueOffset();
-            boolean isFirstPull = it.getReconsumeTimes() == 0 && !group.equals("pop");
+            boolean isFirstPull = it.getReconsumeTimes() == 0 && !group.matches("pop|ranking");
             diary.got(new String(it.getBody(), UTF_8), group, member, isFirstPull ? place : "-");
         }
     }
@@ -336,15 +416,28 @@ final class DefaultClientsScenario {
         }
     }
 
-    private static final class Committing implements TransactionListener {
+    /** Decides by the way that the body names. Half of the rollbacks wait for their check. */
+    private static final class Deciding implements TransactionListener {
         @Override
-        public LocalTransactionState executeLocalTransaction(Message message, Object argument) {
-            return IS_TIMED ? LocalTransactionState.UNKNOW : LocalTransactionState.COMMIT_MESSAGE;
+        public LocalTransactionState executeLocalTransaction(Message message, Object key) {
+            boolean waits =
+                    isOf("checked", message) || (isOf("rolledBack", message) && (int) key % 2 == 0);
+            return waits ? LocalTransactionState.UNKNOW : decide(message);
         }
 
         @Override
         public LocalTransactionState checkLocalTransaction(MessageExt message) {
-            return LocalTransactionState.COMMIT_MESSAGE;
+            return decide(message);
+        }
+
+        private static LocalTransactionState decide(Message message) {
+            return isOf("rolledBack", message)
+                    ? LocalTransactionState.ROLLBACK_MESSAGE
+                    : LocalTransactionState.COMMIT_MESSAGE;
+        }
+
+        private static boolean isOf(String way, Message message) {
+            return new String(message.getBody(), UTF_8).startsWith(way);
         }
     }
 }

@@ -30,7 +30,7 @@ import org.apache.rocketmq.common.message.MessageQueue;
  * The first line of input lets a second orderly consumer join. The second ends it, after some more sends.
  */
 final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderly {
-    private static final String TOPIC = "orders";
+    private static final String TOPIC = "keyed";
     private static final int KEYS = 6;
     private static final int MOST_STARTS = 20;
     private static final int PAUSE_MILLIS = 100;
@@ -96,7 +96,7 @@ final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderl
     /** The client's start fails if it happens to choose the dead NameServer. */
     private void join() throws Exception {
         for (int attempt = 1; ; attempt++) {
-            DefaultMQPushConsumer consumer = bench.member("billing");
+            DefaultMQPushConsumer consumer = bench.member(TOPIC);
             consumer.subscribe(TOPIC, "*");
             consumer.registerMessageListener(this);
             try {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,17 +152,22 @@ public final class OsProcess implements AutoCloseable {
 
     /** Sends a signal by its name. */
     public void signal(String name) {
+        if (!signal(name, List.of(this))) {
+            throw new AssertionError("no signal " + name + " to " + this);
+        }
+    }
+
+    /** The same to several at once. Returns whether all have got it. */
+    public static boolean signal(String name, List<OsProcess> processes) {
+        List<String> command = new ArrayList<>(List.of("kill", "-" + name));
+        processes.stream().filter(OsProcess::isAlive).forEach(it -> command.add("" + it.pid()));
         try {
-            int exitCode =
-                    new ProcessBuilder("kill", "-" + name, Long.toString(pid())).start().waitFor();
-            if (exitCode != 0) {
-                throw new AssertionError("no signal " + name + " to " + this);
-            }
+            return new ProcessBuilder(command).start().waitFor() == 0;
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot send signal " + name + " to " + this, e);
+            throw new UncheckedIOException("cannot run " + command, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while sending a signal to " + this, e);
+            throw new IllegalStateException("interrupted while running " + command, e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.apogeemq.e2e.failover;
 
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.diary.Diary;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.Peer;
@@ -23,17 +24,26 @@ import java.util.stream.Stream;
 public enum Application {
     APACHE4(Way.POP, Way.ORDERLY_POP, Way.SIMPLE),
     APACHE51(Way.ORDERLY_POP, Way.SIMPLE),
-    APACHE5(Way.ORDERLY_POP, Way.SIMPLE),
-    SDK(Way.ONE_WAY, Way.REQUEST, Way.REPLIER, Way.PULL, Way.POP, Way.ORDERLY_POP, Way.SEND_BACK),
+    APACHE5(Way.ORDERLY_POP, Way.SIMPLE, Way.CHAT, Way.LITE),
+    SDK(
+            Way.ONE_WAY,
+            Way.REQUEST,
+            Way.REPLIER,
+            Way.PULL,
+            Way.POP,
+            Way.ORDERLY_POP,
+            Way.SEND_BACK,
+            Way.BATCH,
+            Way.BROADCAST),
     OURS(Way.SIMPLE),
     /** Apache's 5.5 with only plain sends, timers, retries and transactions that wait for their check. */
     TIMED;
 
     /** How often clients fetch routes and send heartbeats, unless they are told otherwise. */
-    static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(30);
+    public static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(30);
 
     /** Settings of nodes that {@link #TIMED} needs, since only a check commits its transactions. */
-    static final Map<String, String> QUICK_CHECKS =
+    public static final Map<String, String> QUICK_CHECKS =
             Map.of(
                     "transactionTimeOut",
                     "500",
@@ -45,6 +55,7 @@ public enum Application {
     private static final String SCENARIO = "default-clients";
     private static final String BY_SET = "-Dtraffic.bySet=true";
     private static final String ORDERED = "-Dtraffic.ordered=true";
+    private static final String ALL_KINDS = "-Dtraffic.allKinds=true";
     private static final String LONG_TIMERS = "-Dtraffic.longTimers=true";
 
     private final List<Way> lacks;
@@ -56,7 +67,7 @@ public enum Application {
             String endpoints,
             Credentials user,
             List<String> javaOptions) {
-        static Site of(ThreeNodes nodes, Host host) {
+        public static Site of(ThreeNodes nodes, Host host) {
             return new Site(
                     host,
                     nodes.addresses(ClusterPlan.NAME_SERVER_PORT),
@@ -76,11 +87,21 @@ public enum Application {
         }
 
         /** Where {@link Application#TIMED} also sets timers that outlast several restarts. */
-        Site withLongTimers() {
+        public Site withLongTimers() {
             return with(LONG_TIMERS);
         }
 
-        private Site with(String option) {
+        /** Where each way pauses so long between two sends. Otherwise it is 250 ms. */
+        public Site pausing(int millis) {
+            return with("-Dtraffic.pauseMillis=" + millis);
+        }
+
+        /** Where Apache's 5.5, the SDK and our client add the ways of {@link Way#OTHER_KINDS}. */
+        public Site withAllKinds() {
+            return with(ALL_KINDS);
+        }
+
+        Site with(String option) {
             return new Site(
                     host,
                     nameServers,
@@ -91,10 +112,19 @@ public enum Application {
 
         /** Starts a program of the tests that makes much traffic. */
         OsProcess run(Class<?> main, Path folder, List<String> arguments) {
+            return run(main, folder, arguments, 4); // only the second compiler makes TLS fast
+        }
+
+        /** The same for one that makes little. */
+        public OsProcess runLightly(Class<?> main, Path folder, List<String> arguments) {
+            return run(main, folder, arguments, 1);
+        }
+
+        private OsProcess run(Class<?> main, Path folder, List<String> arguments, int compilers) {
             List<String> command =
                     QuickJvm.command(
                             "-Xmx768m",
-                            "-XX:TieredStopAtLevel=4", // only the second compiler makes TLS fast
+                            "-XX:TieredStopAtLevel=" + compilers,
                             "-cp",
                             System.getProperty("java.class.path"),
                             main.getName());
@@ -113,7 +143,7 @@ public enum Application {
         }
 
         /** With the addresses of the first nodes only. */
-        Site first(int nodes) {
+        public Site first(int nodes) {
             UnaryOperator<String> cut =
                     all -> String.join(";", List.of(all.split(";")).subList(0, nodes));
             return new Site(host, cut.apply(nameServers), cut.apply(endpoints), user, javaOptions);
@@ -127,11 +157,11 @@ public enum Application {
         this.lacks = List.of(lacks);
     }
 
-    static Application[] usual() {
+    public static Application[] usual() {
         return new Application[] {APACHE4, APACHE5, SDK, OURS};
     }
 
-    static List<Application> chosenOr(Application... usual) {
+    public static List<Application> chosenOr(Application... usual) {
         String chosen = System.getProperty("nodes.applications", "").toUpperCase(Locale.ROOT);
         return chosen.isEmpty()
                 ? List.of(usual)
@@ -156,7 +186,10 @@ public enum Application {
         }
         Set<Way> ways = EnumSet.complementOf(EnumSet.copyOf(lacks));
         ways.removeAll(Way.BY_SET);
-        ways.removeAll(Set.of(Way.TIMER, Way.LONG_TIMER, Way.CHECKED));
+        ways.remove(Way.LONG_TIMER);
+        if (!site.javaOptions.contains(ALL_KINDS)) {
+            ways.removeAll(Way.OTHER_KINDS);
+        }
         return ways;
     }
 

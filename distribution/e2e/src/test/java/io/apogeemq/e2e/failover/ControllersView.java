@@ -1,71 +1,172 @@
 package io.apogeemq.e2e.failover;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.common.error.MqException;
 import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.node.Plan;
+import io.apogeemq.remoting.client.HostAndPort;
+import io.apogeemq.remoting.client.Response;
+import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
+import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** What the controllers of nodes know, without the cost of starting {@code mqadmin}. */
-public record ControllersView(AdminClient admin, ClusterPlan plan) {
-    /** A slave stays out of the in-sync set for longer after each relapse. */
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+public record ControllersView(ThreeNodes nodes, AdminClient admin) {
+    /** A slave stays out of the in-sync set for longer after each relapse, and a plan moves one member at a time. */
+    private static final Duration PATIENCE = Duration.ofMinutes(8);
 
-    private record Answer(String leader, SyncStateData data) {}
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** Waits until all members are in sync, and each node is well and leads its set. */
+    private record Answer(String leader, SyncStateData data, Plan plan) {
+        /** No plan is under way, no node is sick, and all members are in sync. */
+        boolean isInSync() {
+            return plan.isDone()
+                    && data.sickNodes().isEmpty()
+                    && plan.now().sets().stream().allMatch(this::isInSync);
+        }
+
+        private boolean isInSync(ClusterPlan.ReplicaSet set) {
+            Group group = data.replicasInfoTable().get(set.brokerName());
+            return group != null
+                    && !group.masterAddress().isEmpty()
+                    && group.inSyncReplicas().stream().filter(it -> it.alive()).count()
+                            == set.nodes().size();
+        }
+
+        List<String> nodesBehind() {
+            return data.replicasInfoTable().values().stream()
+                    .flatMap(set -> set.notInSyncReplicas().stream())
+                    .map(it -> HostAndPort.parse(it.brokerAddress()).host())
+                    .toList();
+        }
+
+        boolean isWhole() {
+            return isInSync() && plan.now().sets().stream().allMatch(this::hasItsMaster);
+        }
+
+        private boolean hasItsMaster(ClusterPlan.ReplicaSet set) {
+            Group group = data.replicasInfoTable().get(set.brokerName());
+            return group.reason() == ElectionReason.OPERATOR
+                    || group.masterAddress().equals(set.address(set.preferredNode()));
+        }
+    }
+
+    /** Waits until all members are in sync, and the preferred or an operator's choice leads each set. */
     public void awaitWhole() {
+        await("a whole cluster", Answer::isWhole);
+    }
+
+    /** The same without the return of the leads. */
+    public void awaitInSync() {
+        await("all members in sync", Answer::isInSync);
+    }
+
+    public boolean isInSync() {
+        return ask().filter(Answer::isInSync).isPresent();
+    }
+
+    /** Those with a member that is out of sync; all of them while the controllers have no leader. */
+    public List<String> nodesBehind() {
+        return ask().map(Answer::nodesBehind).orElse(nodes.names());
+    }
+
+    public void awaitMasters() {
         await(
-                data ->
-                        data.sickNodes().isEmpty()
-                                && plan.sets().stream().allMatch(set -> isWhole(set, data)));
+                "a master for each set",
+                it ->
+                        it.data.replicasInfoTable().values().stream()
+                                .noneMatch(set -> set.masterAddress().isEmpty()));
     }
 
-    private static boolean isWhole(ClusterPlan.ReplicaSet set, SyncStateData data) {
-        SyncStateData.Group group = data.replicasInfoTable().get(set.brokerName());
-        return group != null
-                && group.inSyncReplicas().size() == set.nodes().size()
-                && group.masterAddress().equals(set.address(set.preferredNode()));
+    /** Waits until each set has a master, and none counts on this node. */
+    public void awaitFailoverFrom(String node) {
+        Predicate<Group> isWithout =
+                group ->
+                        !group.masterAddress().isEmpty()
+                                && group.inSyncReplicas().stream()
+                                        .noneMatch(it -> it.brokerAddress().startsWith(node + ':'));
+        await(
+                "a failover from " + node,
+                it -> it.data.replicasInfoTable().values().stream().allMatch(isWithout));
     }
 
-    String leader() {
-        return await(any -> true).leader;
+    public String leader() {
+        return await("a leader", any -> true).leader;
     }
 
-    /** By the name of the replica set; each election adds one. */
-    Map<String, Integer> epochs() {
+    /** Waits until the node that leads the controllers also leads a replica set, and returns it. */
+    public String awaitLeaderWithAMaster() {
+        Predicate<Answer> leadsASet =
+                it ->
+                        it.data.replicasInfoTable().values().stream()
+                                .anyMatch(set -> set.masterAddress().startsWith(it.leader + ':'));
+        return await("a master beside the leader", leadsASet.and(Answer::isInSync)).leader;
+    }
+
+    /** By the name of the replica set. */
+    public Map<String, Group> sets() {
+        return new TreeMap<>(await("a leader", any -> true).data.replicasInfoTable());
+    }
+
+    /** Each election adds one. */
+    public Map<String, Integer> epochs() {
         Map<String, Integer> epochs = new TreeMap<>();
-        await(any -> true)
-                .data
-                .replicasInfoTable()
-                .forEach((set, it) -> epochs.put(set, it.masterEpoch()));
+        sets().forEach((set, it) -> epochs.put(set, it.masterEpoch()));
         return epochs;
     }
 
-    private Answer await(Predicate<SyncStateData> wanted) {
-        return Awaitility.await()
+    private Answer await(String what, Predicate<Answer> wanted) {
+        return Awaitility.await(what)
                 .atMost(PATIENCE)
                 .pollInSameThread()
+                .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(500))
-                .ignoreExceptionsInstanceOf(MqException.class)
-                .until(this::askLeaders, it -> it.size() == 1 && wanted.test(it.get(0).data))
-                .get(0);
+                .until(this::ask, it -> it.filter(wanted).isPresent())
+                .orElseThrow();
     }
 
-    private List<Answer> askLeaders() {
-        return plan.controllerNodes().stream()
-                .filter(it -> admin.controllers().metadata(ClusterPlan.controllerOf(it)).isLeader())
-                .map(this::ask)
-                .toList();
+    /** Empty unless exactly one controller says that it leads. */
+    private Optional<Answer> ask() {
+        Plan plan = nodes.plan();
+        List<Answer> leaders =
+                Stream.concat(
+                                plan.now().controllerNodes().stream(),
+                                plan.goal().controllerNodes().stream())
+                        .distinct()
+                        .flatMap(it -> askIfItLeads(it, plan).stream())
+                        .toList();
+        return leaders.size() == 1 ? Optional.of(leaders.get(0)) : Optional.empty();
     }
 
-    private Answer ask(String node) {
-        List<String> sets = List.of(SyncStateData.ALL_NAMES);
-        return new Answer(node, admin.controllers().groups(ClusterPlan.controllerOf(node), sets));
+    /** The admin client would turn to the leader by its name, which this JVM does not know. */
+    private Optional<Answer> askIfItLeads(String node, Plan plan) {
+        var request =
+                RemotingCommand.request(
+                        RequestCode.CONTROLLER_GET_SYNC_STATE_DATA,
+                        CommandHeader.EMPTY,
+                        ("[\"" + SyncStateData.ALL_NAMES + "\"]").getBytes(UTF_8));
+        String address = nodes.host(node).ip() + ":" + ClusterPlan.CONTROLLER_PORT;
+        try {
+            return Optional.of(
+                            Response.take(
+                                    admin.connections().call(address, request, TIMEOUT).join()))
+                    .filter(Response::isSuccess) // the others say that they don't lead
+                    .map(it -> new Answer(node, SyncStateData.fromJson(it.body()), plan));
+        } catch (CompletionException down) {
+            return Optional.empty();
+        }
     }
 }

@@ -12,42 +12,33 @@ record FaultWindow(Tally tally, long from, long to) {
     static final String HEADINGS =
             "served s  send pause s  consume pause s  failed  p50 ms  p99 ms";
 
-    /** 15 s for the cluster, and one poll of the routes. */
-    private static final long PROMISE_MILLIS = 16_000;
-
-    /** A send that began just before the promised time may still time out. */
-    private static final long GRACE_MILLIS = 4000;
+    /** A fault goes on for so long after every client is served again. */
+    static final long SERVED_MILLIS = 10_000;
 
     private static final long STALLED_MILLIS = 1000;
     private static final List<Way> SETS = List.of(Way.SET_A, Way.SET_B, Way.SET_C);
 
-    /** Each set must take the sends that begin after the promised time. */
-    List<String> breaches() {
-        List<String> breaches = new ArrayList<>();
+    /** The sets that have failed a send at the end of the window, or have taken none. */
+    List<String> unserved() {
+        List<String> unserved = new ArrayList<>();
         for (Way set : SETS) {
-            List<Attempt> promised = promised(set);
-            List<Attempt> failed = promised.stream().filter(Attempt::hasFailed).toList();
-            if (!failed.isEmpty()) {
-                breaches.add(
-                        "%s failed %d of %d sends: %.300s"
-                                .formatted(
-                                        set,
-                                        failed.size(),
-                                        promised.size(),
-                                        failed.get(0).failure()));
-            } else if (promised.stream()
-                    .noneMatch(it -> it.ended() < from + PROMISE_MILLIS + GRACE_MILLIS)) {
-                breaches.add(set + " took no send in time");
+            List<Attempt> last = atTheEnd(set);
+            last.stream()
+                    .filter(Attempt::hasFailed)
+                    .findFirst()
+                    .ifPresent(it -> unserved.add("%s fails: %.300s".formatted(set, it.failure())));
+            if (last.isEmpty()) {
+                unserved.add(set + " takes no send");
             }
         }
-        return breaches;
+        return unserved;
     }
 
-    /** Below {@link #HEADINGS}. Times are those of the worst set, and latencies those after the promised time. */
+    /** Below {@link #HEADINGS}. Times are those of the worst set, and latencies those at the end. */
     String row() {
         long[] latencies =
                 SETS.stream()
-                        .flatMap(it -> promised(it).stream())
+                        .flatMap(it -> atTheEnd(it).stream())
                         .mapToLong(Attempt::millis)
                         .sorted()
                         .toArray();
@@ -69,8 +60,8 @@ record FaultWindow(Tally tally, long from, long to) {
         return tally.attempts(set, from, to);
     }
 
-    private List<Attempt> promised(Way set) {
-        return attempts(set).stream().filter(it -> it.begun() >= from + PROMISE_MILLIS).toList();
+    private List<Attempt> atTheEnd(Way set) {
+        return tally.attempts(set, to - SERVED_MILLIS, to);
     }
 
     private LongStream acknowledgements(Way set) {

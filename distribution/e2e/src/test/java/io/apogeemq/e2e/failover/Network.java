@@ -131,7 +131,7 @@ public final class Network implements AutoCloseable {
     }
 
     /** Drops the packets of one direction. Neither side is told. */
-    void drop(Host from, Host to) {
+    public void drop(Host from, Host to) {
         addRule(router, "from " + from.ip() + " to " + to.ip() + " blackhole");
     }
 
@@ -147,7 +147,7 @@ public final class Network implements AutoCloseable {
         repairs.add(() -> run(host, "ip rule delete " + rule));
     }
 
-    void heal() {
+    public void heal() {
         repairs.forEach(Runnable::run);
         repairs.clear();
     }

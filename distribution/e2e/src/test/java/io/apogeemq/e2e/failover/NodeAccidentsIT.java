@@ -10,6 +10,7 @@ import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.QuickJvm;
+import io.apogeemq.e2e.journey.Journey;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,18 +25,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * No accident with the disks of three secured nodes hides a message that was confirmed to Apache's client. The tests
  * share one cluster, and each leaves it whole.
  */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Journey
 @GateOnly
 class NodeAccidentsIT {
     private static final String ONE = "127.0.0.1";

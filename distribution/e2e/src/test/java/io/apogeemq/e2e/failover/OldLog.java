@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 
 /** The past that {@link OldLogWriter} has given the set {@code broker-a}, which the first node leads. */
-final class OldLog {
+public final class OldLog {
     private final ThreeNodes nodes;
     private final int mib;
     private final long waitingTimers;
@@ -19,26 +19,26 @@ final class OldLog {
     }
 
     /** @param mib 0 leaves the log as it is */
-    static OldLog write(ThreeNodes nodes, Application.Site site, Path folder, int mib) {
+    public static OldLog write(ThreeNodes nodes, Application.Site site, Path folder, int mib) {
         if (mib > 0) {
             for (String topic : OldLogWriter.TOPICS) {
                 nodes.awaitAnswer("updateTopic -r 2 -w 2 -t " + topic + atMaster(nodes), 0);
             }
             OldLogWriter.run(site, folder, mib);
-            nodes.awaitWhole();
+            nodes.controllers().awaitWhole();
         }
         return new OldLog(nodes, mib);
     }
 
     /** Takes it out of the page cache, except for the pages that a running node has mapped. */
-    void evict() {
+    public void evict() {
         nodes.shell(
                 "find cluster/*/data/broker-a -ignore_readdir_race -type f -size +1M -exec sync {} ';' -exec dd if={} iflag=nocache count=0 status=none ';'");
     }
 
     /** Looks for its waiting timers, its open transaction, and its first and last keys. */
-    void assertIsKept() {
-        nodes.awaitWhole();
+    public void assertIsKept() {
+        nodes.controllers().awaitInSync();
         assertEquals(waitingTimers, countWaitingTimers(), "timers that wait");
         if (mib > 0) {
             nodes.awaitAnswer(
@@ -60,7 +60,8 @@ final class OldLog {
         assertTrue(found.matches("(?s).*\\p{XDigit}{32}.*"), found);
     }
 
+    /** The lead may not have returned to the first node yet. */
     static String atMaster(ThreeNodes nodes) {
-        return " -b " + nodes.names().get(0) + ":10911";
+        return " -b " + nodes.controllers().sets().get("broker-a").masterAddress();
     }
 }

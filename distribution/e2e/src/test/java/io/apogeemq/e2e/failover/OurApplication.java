@@ -17,7 +17,9 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.diary.Diary;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
@@ -35,10 +37,10 @@ final class OurApplication {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
     private final String[] arguments;
-    private final String prefix;
-    private final Diary diary;
+    final String prefix;
+    final Diary diary;
     private final ClientConnections ofProducers;
-    private final Producer producer;
+    final Producer producer;
 
     private OurApplication(String[] arguments) throws IOException {
         this.arguments = arguments;
@@ -56,6 +58,9 @@ final class OurApplication {
             application.startConsumers(1);
             application.startConsumers(2);
             application.startSenders();
+            if (Boolean.getBoolean("traffic.allKinds")) {
+                new OurOtherKinds(application).start();
+            }
         }
         System.in.read();
         application.diary.stopSending();
@@ -64,7 +69,7 @@ final class OurApplication {
         System.exit(0);
     }
 
-    private ClientConnections connections(String instance) {
+    ClientConnections connections(String instance) {
         var builder =
                 ClientConnections.builder()
                         .nameServers(arguments[0])
@@ -76,8 +81,12 @@ final class OurApplication {
         return builder.build();
     }
 
-    private Producer.Builder producer(String group) {
+    Producer.Builder producer(String group) {
         return Producer.builder().connections(ofProducers).group(prefix + group);
+    }
+
+    Path folder() {
+        return Path.of(arguments[2]).getParent();
     }
 
     private void startBySet() {
@@ -137,11 +146,11 @@ final class OurApplication {
                 (queues, message) -> queues.get(key % queues.size()));
     }
 
-    private Message message(String topic, byte[] body) {
+    Message message(String topic, byte[] body) {
         return Message.of(prefix + topic, body);
     }
 
-    private static CompletionStage<?> checked(SendReceipt receipt) {
+    static CompletionStage<?> checked(SendReceipt receipt) {
         if (receipt.status() != SendStatus.SEND_OK) {
             throw new IllegalStateException("status " + receipt.status());
         }
@@ -168,7 +177,7 @@ final class OurApplication {
         }
     }
 
-    private PushConsumer.Builder consumer(ClientConnections shared, Way group) {
+    PushConsumer.Builder consumer(ClientConnections shared, Way group) {
         PushConsumer.Builder builder =
                 PushConsumer.builder()
                         .connections(shared)
@@ -206,14 +215,17 @@ final class OurApplication {
                 : got(message, Way.SEND_BACK, 1);
     }
 
-    private MessageListener noting(Way group, int member) {
+    MessageListener noting(Way group, int member) {
         return message -> got(message, group, member);
     }
 
     private ConsumeResult got(MessageExt message, Way group, int member) {
+        boolean isInPlace =
+                group != Way.LITE
+                        && (group.keepsOrder() || (message.reconsumeTimes() == 0 && !group.pops()));
         String place =
                 message.queue()
-                        .filter(it -> message.reconsumeTimes() == 0 && group != Way.POP)
+                        .filter(it -> isInPlace)
                         .map(
                                 it ->
                                         it.brokerName()

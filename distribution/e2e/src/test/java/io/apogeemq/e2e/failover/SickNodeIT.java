@@ -3,12 +3,12 @@ package io.apogeemq.e2e.failover;
 import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.MissedDeadline;
 import io.apogeemq.common.error.MqException;
@@ -17,8 +17,10 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.journey.BusyCluster;
+import io.apogeemq.e2e.journey.Journey;
 import io.apogeemq.node.ClusterPlan;
-import io.apogeemq.remoting.tls.ClientTls;
+import io.apogeemq.remoting.client.HostAndPort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
@@ -45,25 +47,19 @@ import javax.net.ssl.TrustManagerFactory;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * One of three nodes is sick but alive, and every client is soon served by every replica set again.
- * One cluster meets all faults in turn. {@code docs/internals/testing.md} explains the tables and the system properties.
+ * One of three nodes is sick but alive, and every client is served by every replica set again. In the
+ * end the nodes swap their addresses. {@code docs/internals/testing.md} explains the tables.
  */
+@Journey
 @GateOnly
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SickNodeIT {
-    private static final Duration LENGTH =
-            Duration.ofSeconds(Integer.getInteger("nodes.faultSeconds", 30));
+    private static final Duration STALE_DNS = Duration.ofSeconds(20);
     private static final Duration ROUTE_INTERVAL = Duration.ofSeconds(1);
 
     /** A request times out, and the next polls find the NameServer that is left. */
@@ -84,12 +80,11 @@ class SickNodeIT {
                     Application.APACHE5,
                     Application.SDK,
                     Application.OURS);
-    private final Map<String, Host> hosts = new HashMap<>();
-    private final Map<String, LoopDisk> disks = new HashMap<>();
+    private final Map<Host, LoopDisk> disks = new HashMap<>(); // by the host that has it mounted
+    private final List<Host> addresses = new ArrayList<>();
+    private BusyCluster cluster;
     private Network network;
-    private Host desk;
     private ThreeNodes nodes;
-    private AdminClient admin;
     private ControllersView controllers;
     private Traffic traffic;
 
@@ -101,11 +96,6 @@ class SickNodeIT {
         BROKEN_LINK,
         STUTTER,
         SLOW_DISK;
-
-        /** A thread that then touches a mapped file stops the whole JVM at its next collection. */
-        boolean hangs() {
-            return this == HUNG_LEADER || this == HUNG_FOLLOWER;
-        }
 
         @Override
         public String toString() {
@@ -124,32 +114,34 @@ class SickNodeIT {
 
     @BeforeAll
     void startAll() throws IOException {
-        network = new Network(folder.resolve("network"));
+        cluster = new BusyCluster(folder, ROUTE_INTERVAL, applications);
+        network = cluster.network();
+        traffic = cluster.traffic();
         network.obstacle().ifPresent(why -> abort(NOT_SHOWN + "no network namespaces: " + why));
-        desk = network.newHost();
-        for (int i = 0; i < 3; i++) {
-            Host host = network.newHost();
-            var disk = new LoopDisk(folder, folder.resolve(host.ip() + "/disk"));
-            disks.put(host.ip(), disk);
-            hosts.put(host.ip(), disk.mountedOn(host));
-        }
-        nodes = new ThreeNodes(folder, desk, hosts);
-        nodes.configure(Map.of("clientRouteInterval", "" + ROUTE_INTERVAL.toMillis()));
+        cluster.found(3, 3, Install.shared(), this::withDisk);
+        nodes = cluster.nodes();
         for (String node : nodes.names()) {
-            nodes.configure(node, Map.of("stateDir", folder.resolve(node + "/disk").toString()));
-            nodes.start(node);
+            nodes.configure(node, Map.of("stateDir", diskPath(nodes.host(node)).toString()));
         }
-        var plan = new ClusterPlan(nodes.names());
-        ClientTls tls = ClientTls.trusting(folder.resolve("cluster/admin/ca.pem"));
-        admin =
-                AdminClient.connect(
-                        plan.nameServers(), it -> it.credentials(nodes.administrator()).tls(tls));
-        controllers = new ControllersView(admin, plan);
-        controllers.awaitWhole();
-        plan.brokerNames().forEach(this::createTopics);
-        traffic = new Traffic(folder, applications);
-        traffic.start(Application.Site.of(nodes, desk).bySet(), ROUTE_INTERVAL);
-        traffic.step("start");
+        // Without this setting, the first node finds that DNS takes its machine for another.
+        for (String node : peersOf("mq1")) {
+            nodes.configure(node, Map.of("bindAddress", "0.0.0.0"));
+        }
+        cluster.start(Install.shared());
+        controllers = nodes.controllers();
+        controllers.sets().keySet().forEach(this::createTopics);
+        cluster.startTraffic(Application.Site.of(nodes, cluster.desk()).bySet(), "");
+    }
+
+    private Host withDisk(Host address) {
+        var disk = new LoopDisk(folder, diskPath(address));
+        addresses.add(address);
+        disks.put(disk.mountedOn(address), disk);
+        return disk.mountedOn(address);
+    }
+
+    private Path diskPath(Host host) {
+        return folder.resolve(host.ip() + "/disk");
     }
 
     private void createTopics(String set) {
@@ -159,20 +151,20 @@ class SickNodeIT {
             Awaitility.await()
                     .atMost(Deadline.LONG)
                     .ignoreExceptionsInstanceOf(MqException.class)
-                    .untilAsserted(
-                            () ->
-                                    admin.topics()
-                                            .update(admin.cluster().master(set).address(), topic));
+                    .untilAsserted(() -> controllers.admin().topics().update(masterOf(set), topic));
         }
     }
 
+    private String masterOf(String set) {
+        HostAndPort master = HostAndPort.parse(controllers.sets().get(set).masterAddress());
+        return nodes.host(master.host()).ip() + ":" + master.port();
+    }
+
+    /** The disks go first, since a process that waits for a frozen one can't be killed. */
     @AfterAll
     void stopAll() {
-        // The disks go first, since a process that waits for a frozen one can't be killed.
         assertAll(
-                Stream.<AutoCloseable>concat(
-                                disks.values().stream(), Stream.of(traffic, admin, nodes, network))
-                        .filter(part -> part != null)
+                Stream.<AutoCloseable>concat(disks.values().stream(), Stream.of(cluster))
                         .map(part -> part::close));
     }
 
@@ -180,9 +172,8 @@ class SickNodeIT {
     @MethodSource("faults")
     @Order(1)
     void allSetsServeAgainAndTheClusterHeals(Fault fault) {
-        controllers.awaitWhole();
         String node = victim(fault, controllers.leader());
-        attachClientsTo(node);
+        cluster.fault("move", () -> attachClientsTo(node));
         Map<String, Integer> epochs = controllers.epochs();
         String leader = controllers.leader();
         if (!node.equals(victim(fault, leader))) {
@@ -190,35 +181,53 @@ class SickNodeIT {
         }
         System.out.printf("%n%s of %s, while %s leads the controllers%n", fault, node, leader);
 
-        List<Executable> checks = new ArrayList<>();
-        traffic.step(fault.toString());
-        long from = System.currentTimeMillis();
-        boolean isFrozen;
-        Runnable cure = begin(fault, node);
-        try {
-            traffic.playFor(LENGTH);
-            Set<String> reported = sickByMetric();
-            // Its JVM would disturb the latencies, so it runs after the time that is measured.
-            String diagnosis = nodes.outputOf("doctor");
-            System.out.printf("sick by the metric: %s%ndoctor:%n%s", reported, diagnosis.indent(4));
-            isFrozen = fault.hangs() && diagnosis.contains("[node-down]");
-            checks.add(() -> assertMetric(fault, node, reported));
-            checks.add(() -> assertFinding(fault, node, diagnosis, isFrozen));
-        } finally {
-            cure.run();
-            traffic.step("after-" + fault);
-        }
+        cluster.fault(fault.toString(), () -> play(fault, node));
 
-        checks.add(this::awaitHealing);
-        checks.add(() -> assertElections(epochs, fault == Fault.PAUSE ? 0 : 2));
-        checks.add(() -> assertServed(fault, from, isFrozen));
-        assertAll(fault + " of " + node + ", with the logs in " + folder, checks);
+        assertElections(epochs, fault == Fault.PAUSE ? 0 : 2);
     }
 
+    private void play(Fault fault, String node) {
+        long from = System.currentTimeMillis();
+        Runnable cure = begin(fault, node);
+        try {
+            Deadline.await(
+                    Duration.ofSeconds(1),
+                    () -> isNamedByTheMetric(fault, node),
+                    () -> "the metric shows " + sickByMetric());
+            awaitService(fault, from);
+            assertTrue(isNamedByTheMetric(fault, node), () -> "the metric shows " + sickByMetric());
+            // Its JVM would disturb the latencies, so it runs after the time that is measured.
+            String diagnosis = nodes.outputOf("doctor");
+            System.out.printf("doctor:%n%s", diagnosis.indent(4));
+            assertFinding(fault, node, diagnosis);
+        } finally {
+            cure.run();
+        }
+        awaitHealing();
+    }
+
+    /** All restart with each other's addresses, and DNS learns that only later. */
     @Test
     @Order(2)
-    void nothingAcknowledgedIsLost() {
-        traffic.finish(group -> true);
+    void theNodesServeAgainAfterTheyHaveSwappedAddresses() {
+        cluster.fault("swap", () -> assertDoesNotThrow(this::swapAddresses));
+        cluster.finish();
+    }
+
+    private void swapAddresses() throws IOException {
+        List<String> names = nodes.names();
+        names.forEach(it -> nodes.process(it).kill());
+        for (int i = 0; i < names.size(); i++) {
+            String node = names.get(i);
+            nodes.moveTo(node, diskOf(node).mountedOn(addresses.get((i + 1) % names.size())));
+            nodes.start(node);
+        }
+        Awaitility.await("no node ends")
+                .during(STALE_DNS)
+                .atMost(STALE_DNS.multipliedBy(2))
+                .until(() -> names.stream().allMatch(it -> nodes.process(it).isAlive()));
+        nodes.updateDns();
+        awaitHealing();
     }
 
     private String victim(Fault fault, String leader) {
@@ -245,17 +254,20 @@ class SickNodeIT {
                     .forEach(
                             it ->
                                     network.refuse(
-                                            desk, hosts.get(it), ClusterPlan.NAME_SERVER_PORT));
+                                            cluster.desk(),
+                                            nodes.host(it),
+                                            ClusterPlan.NAME_SERVER_PORT));
             traffic.playFor(MOVING);
             if (!applications.equals(List.of(Application.SDK))) {
-                String list = "ss -Htn state established dst " + ClusterPlan.nameServerOf(node);
+                String list =
+                        "ss -Htn state established dst "
+                                + ClusterPlan.nameServerOf(nodes.host(node).ip());
                 Deadline.awaitServers(
                         () -> !nodes.shell(list).isBlank(), () -> "no client asks " + node);
             }
         } finally {
             network.heal();
         }
-        traffic.awaitSteady();
     }
 
     /** Returns what ends the fault. */
@@ -284,14 +296,15 @@ class SickNodeIT {
     }
 
     private LoopDisk diskOf(String node) {
-        disks.get(node).obstacle().ifPresent(why -> abort(NOT_SHOWN + "no disk to freeze: " + why));
-        return disks.get(node);
+        LoopDisk disk = disks.get(nodes.host(node));
+        disk.obstacle().ifPresent(why -> abort(NOT_SHOWN + "no disk to freeze: " + why));
+        return disk;
     }
 
     private Runnable separate(String node, List<String> peers) {
         for (String peer : peers) {
-            network.drop(hosts.get(node), hosts.get(peer));
-            network.drop(hosts.get(peer), hosts.get(node));
+            network.drop(nodes.host(node), nodes.host(peer));
+            network.drop(nodes.host(peer), nodes.host(node));
         }
         return network::heal;
     }
@@ -307,11 +320,17 @@ class SickNodeIT {
     private String metricsOf(String node) {
         try {
             URI address =
-                    URI.create("https://" + node + ":" + ClusterPlan.METRICS_PORT + "/metrics");
+                    URI.create(
+                            "https://"
+                                    + nodes.host(node).ip()
+                                    + ":"
+                                    + ClusterPlan.METRICS_PORT
+                                    + "/metrics");
             var scrape = (HttpsURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
             scrape.setSSLSocketFactory(trustingTheCluster().getSocketFactory());
-            scrape.setConnectTimeout(5000);
-            scrape.setReadTimeout(5000);
+            scrape.setHostnameVerifier((ip, session) -> true); // this JVM does not know the names
+            scrape.setConnectTimeout(2000);
+            scrape.setReadTimeout(2000);
             try (InputStream text = scrape.getInputStream()) {
                 return new String(text.readAllBytes(), UTF_8);
             }
@@ -343,14 +362,17 @@ class SickNodeIT {
     }
 
     /** Of a link it may show either end. */
-    private void assertMetric(Fault fault, String node, Set<String> reported) {
+    private boolean isNamedByTheMetric(Fault fault, String node) {
         Set<String> culprits = culprits(fault, node);
-        assertTrue(
-                culprits.containsAll(reported) && reported.isEmpty() == culprits.isEmpty(),
-                "the metric shows " + reported);
+        Set<String> reported = sickByMetric();
+        return culprits.containsAll(reported) && reported.isEmpty() == culprits.isEmpty();
     }
 
-    private void assertFinding(Fault fault, String node, String diagnosis, boolean isFrozen) {
+    private void assertFinding(Fault fault, String node, String diagnosis) {
+        // A thread that touches a mapped file of a hung disk stops the JVM at its next collection.
+        boolean isFrozen =
+                (fault == Fault.HUNG_LEADER || fault == Fault.HUNG_FOLLOWER)
+                        && diagnosis.contains("[node-down]");
         List<MatchResult> findings = FINDING.matcher(diagnosis).results().toList();
         String kind = fault == Fault.BROKEN_LINK ? "link-broken" : "node-sick";
         assertEquals(
@@ -368,7 +390,6 @@ class SickNodeIT {
         long from = System.currentTimeMillis();
         controllers.awaitWhole();
         System.out.printf("whole again after %d s%n", (System.currentTimeMillis() - from) / 1000);
-        traffic.awaitSteady();
         Deadline.await(() -> sickByMetric().isEmpty(), () -> "the metric shows " + sickByMetric());
     }
 
@@ -381,18 +402,21 @@ class SickNodeIT {
                 elections.values().stream().allMatch(it -> it <= most), "elections: " + elections);
     }
 
-    private void assertServed(Fault fault, long from, boolean isFrozen) {
-        List<String> breaches = new ArrayList<>();
+    private void awaitService(Fault fault, long from) {
+        traffic.playFor(Duration.ofMillis(FaultWindow.SERVED_MILLIS));
+        Deadline.await(
+                Duration.ofSeconds(1), () -> unserved(from).isEmpty(), () -> "" + unserved(from));
         System.out.printf("%-14s %s%n", fault, FaultWindow.HEADINGS);
-        for (Application application : applications) {
-            var window =
-                    new FaultWindow(traffic.tallyOf(application), from, from + LENGTH.toMillis());
-            System.out.printf("%-14s %s%n", application, window.row());
-            // A frozen gateway can't send the SDK away.
-            if (!isFrozen || application != Application.SDK) {
-                window.breaches().forEach(it -> breaches.add(application + ": " + it));
-            }
-        }
-        assertEquals(List.of(), breaches, "after the promised time");
+        applications.forEach(it -> System.out.printf("%-14s %s%n", it, window(it, from).row()));
+    }
+
+    private List<String> unserved(long from) {
+        return applications.stream()
+                .flatMap(it -> window(it, from).unserved().stream().map(why -> it + ": " + why))
+                .toList();
+    }
+
+    private FaultWindow window(Application application, long from) {
+        return new FaultWindow(traffic.tallyOf(application), from, System.currentTimeMillis());
     }
 }

@@ -2,8 +2,10 @@ package io.apogeemq.e2e.failover;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.e2e.OsProcess;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
@@ -31,9 +33,24 @@ public final class Stutter implements AutoCloseable {
         return of(process, SPELL, SPELL);
     }
 
-    static Stutter of(OsProcess process, Duration halted, Duration running) {
+    public static Stutter of(OsProcess process, Duration halted, Duration running) {
         return new Stutter(
                 () -> process.signal("STOP"), halted, () -> process.signal("CONT"), running);
+    }
+
+    /** Stops these processes once, and returns when they run again. One that has ended is left out. */
+    public static void halt(List<OsProcess> processes, Duration time) {
+        OsProcess.signal("STOP", processes);
+        try {
+            pause(time);
+        } finally {
+            OsProcess.signal("CONT", processes);
+        }
+    }
+
+    /** Lets a fault last. */
+    public static void pause(Duration time) {
+        Clock.SYSTEM.awaitEnd(new CompletableFuture<>(), time);
     }
 
     private boolean closesWithin(Duration time) {

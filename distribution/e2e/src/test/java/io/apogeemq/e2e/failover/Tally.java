@@ -1,5 +1,7 @@
 package io.apogeemq.e2e.failover;
 
+import io.apogeemq.diary.Diary;
+import io.apogeemq.e2e.failover.Excuse.Harm;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -27,15 +30,20 @@ import java.util.stream.Stream;
  *           a way to send                        a group
  * lost      acknowledged, and no group got it    another group got it, and this one did not
  * repeats   stored again                         delivered more often than it was stored
- * order     a key has changed its queue          a message came after a later one of its key
+ * order     a key has changed its queue          it came after a later one of its key and queue
  * early     a timer came before its time
+ * unwanted  it came although it was rolled back
  * pause     between two acknowledgements         from the acknowledgement to the first delivery
  * </pre>
+ *
+ * Each count either breaks a promise of {@code docs/guarantees.md}, or is a {@link Harm} that needs an
+ * {@link Excuse}.
  */
 final class Tally {
     private final Set<Way> ways;
     private final Map<Way, NavigableMap<Integer, Sent>> messages = new EnumMap<>(Way.class);
     private final List<Delivery> deliveries = new ArrayList<>();
+    private boolean hasForgotten; // so all that is left has yet to be counted
 
     /** What one way has noticed in one step. */
     static final class Cell {
@@ -45,11 +53,11 @@ final class Tally {
         int disorder;
         int early;
         long pauseMillis;
+        int unwanted;
         String firstFailure = "";
-
-        boolean isClean() {
-            return failed + lost + repeats + disorder + early == 0;
-        }
+        final List<String> missing = new ArrayList<>(); // a loss, unless it is still under way
+        final List<String> broken = new ArrayList<>();
+        final List<String> unexplained = new ArrayList<>();
 
         private void pause(long millis) {
             pauseMillis = Math.max(pauseMillis, millis);
@@ -62,7 +70,8 @@ final class Tally {
                     + (lost > 0 ? " L" + lost : "")
                     + (repeats > 0 ? " R" + repeats : "")
                     + (disorder > 0 ? " O" + disorder : "")
-                    + (early > 0 ? " E" + early : "");
+                    + (early > 0 ? " E" + early : "")
+                    + (unwanted > 0 ? " U" + unwanted : "");
         }
     }
 
@@ -85,6 +94,15 @@ final class Tally {
             return ended > 0 && failure.isEmpty();
         }
 
+        /** Nobody waits for a one-way send that has vanished. */
+        boolean mustArrive() {
+            return isAcknowledged() && way != Way.ONE_WAY && way != Way.ROLLED_BACK;
+        }
+
+        long due() {
+            return begun + way.delayMillis();
+        }
+
         List<Delivery> to(Way group) {
             return deliveries.stream().filter(it -> it.group == group).toList();
         }
@@ -95,6 +113,18 @@ final class Tally {
                     .filter(it -> !it.equals("-"))
                     .distinct()
                     .toList();
+        }
+
+        /** That of its first copy; empty if no consumer has told. */
+        String queue() {
+            List<String> places = places();
+            return places.isEmpty() ? "" : places.get(0).substring(0, places.get(0).indexOf('@'));
+        }
+
+        /** As the diary has it. */
+        @Override
+        public String toString() {
+            return "'%s %s %d' of %tT.%<tL".formatted(way, key, number, begun);
         }
     }
 
@@ -186,6 +216,10 @@ final class Tally {
                 .mapToLong(it -> it.ended);
     }
 
+    long acknowledged() {
+        return begunBetween(1, Long.MAX_VALUE).filter(Sent::isAcknowledged).count();
+    }
+
     boolean hasSentAfter(long millis) {
         return begunBetween(millis, Long.MAX_VALUE).findAny().isPresent();
     }
@@ -203,7 +237,7 @@ final class Tally {
             if (!message.isAcknowledged()) {
                 faulty.add(message.way);
             }
-            if (message.way != Way.LONG_TIMER) {
+            if (message.way != Way.LONG_TIMER && message.way != Way.CHECKED) {
                 readers(message).filter(it -> message.to(it).size() != 1).forEach(faulty::add);
             }
             for (Delivery it : message.deliveries) {
@@ -212,11 +246,7 @@ final class Tally {
         }
         members.forEach(
                 (group, seen) -> {
-                    // Members that pop share the queues, so one of them may get everything.
-                    boolean shares =
-                            !ways.contains(Way.PULL)
-                                    || group == Way.POP
-                                    || group == Way.ORDERLY_POP;
+                    boolean shares = !ways.contains(Way.PULL) || group.pops();
                     if (shares || seen.size() == group.members()) {
                         unsteady.remove(group);
                     }
@@ -225,110 +255,190 @@ final class Tally {
         return unsteady;
     }
 
-    /** Whether these ways still wait for a message. Nobody waits for a one-way send that has vanished. */
-    boolean awaitsMessages(long from, Predicate<Way> wanted) {
-        return begunBetween(from, Long.MAX_VALUE)
-                .anyMatch(
+    /** When the oldest message for which these groups still wait was due; empty if they wait for none. */
+    OptionalLong oldestAwaited(long from, Predicate<Way> wanted) {
+        return toCount(from)
+                .filter(
                         message ->
                                 message.deliveries.isEmpty()
-                                        ? message.isAcknowledged() && message.way != Way.ONE_WAY
+                                        ? message.mustArrive()
                                         : readers(message)
                                                 .filter(wanted)
-                                                .anyMatch(it -> message.to(it).isEmpty()));
+                                                .anyMatch(it -> message.to(it).isEmpty()))
+                .mapToLong(Sent::due)
+                .min();
+    }
+
+    /** Frees the memory of the messages that were due by then, which must have been counted. */
+    void forget(long dueBy) {
+        Predicate<Sent> isOld = it -> it.begun > 0 && it.due() <= dueBy;
+        messages.values().forEach(it -> it.values().removeIf(isOld));
+        deliveries.removeIf(it -> isOld.test(it.message));
+        hasForgotten = true;
+    }
+
+    /** What was rolled back must not arrive, even if its send is forgotten or has never ended. */
+    private Stream<Sent> toCount(long from) {
+        long first = hasForgotten ? 1 : from;
+        return begunBetween(0, Long.MAX_VALUE)
+                .filter(it -> it.begun >= first || (it.way == Way.ROLLED_BACK && it.begun == 0));
     }
 
     /**
      * Returns a cell for each way and step. An event counts in the step in which its send or pause began.
      *
      * @param steps by the time at which they began; earlier sends are left out
-     * @param end when the sends were stopped
+     * @param end when the sends were stopped, or are looked at
+     * @param dueBy later messages are left out, since they may be under way
      */
-    Map<Way, Map<String, Cell>> count(NavigableMap<Long, String> steps, long end) {
-        Map<Way, Map<String, Cell>> table = new EnumMap<>(Way.class);
-        for (Way way : ways) {
-            Map<String, Cell> row = table.computeIfAbsent(way, it -> new LinkedHashMap<>());
-            steps.values().forEach(step -> row.put(step, new Cell()));
-        }
+    Map<Way, Map<String, Cell>> count(
+            NavigableMap<Long, String> steps, long end, long dueBy, List<Excuse> excuses) {
+        var table = new Table(steps, excuses);
         long from = steps.firstKey();
-        Cells cells =
-                (way, millis) ->
-                        table.get(way).get(steps.floorEntry(Math.max(millis, from)).getValue());
-        begunBetween(from, Long.MAX_VALUE).forEach(message -> count(message, cells));
-        messages.keySet().forEach(way -> countGaps(way, from, end, cells));
-        countMovedKeys(from, cells);
-        countOvertaken(from, cells);
-        return table;
+        List<Sent> due = toCount(from).filter(it -> it.due() <= dueBy).toList();
+        due.forEach(table::count);
+        messages.keySet().forEach(way -> table.countGaps(way, end));
+        table.countMovedKeys(due);
+        table.countOvertaken();
+        return table.cells;
     }
 
-    private interface Cells {
-        Cell at(Way way, long millis);
-    }
+    private final class Table {
+        /** A one-way message may wait so long in a socket of a node that is about to fail. */
+        private static final long ONE_WAY_MILLIS = 1000;
 
-    private void count(Sent message, Cells cells) {
-        Cell sender = cells.at(message.way, message.begun);
-        if (!message.isAcknowledged() && sender.failed++ == 0) {
-            sender.firstFailure = message.failure;
+        final Map<Way, Map<String, Cell>> cells = new EnumMap<>(Way.class);
+        private final NavigableMap<Long, String> steps;
+        private final List<Excuse> excuses;
+        private final long from;
+
+        Table(NavigableMap<Long, String> steps, List<Excuse> excuses) {
+            this.steps = steps;
+            this.excuses = excuses;
+            from = steps.firstKey();
+            for (Way way : ways) {
+                Map<String, Cell> row = cells.computeIfAbsent(way, it -> new LinkedHashMap<>());
+                steps.values().forEach(step -> row.put(step, new Cell()));
+            }
         }
-        if (message.deliveries.isEmpty()) {
-            sender.lost += message.isAcknowledged() ? 1 : 0;
-            return;
+
+        private Cell at(Way way, long millis) {
+            return cells.get(way).get(steps.floorEntry(Math.max(millis, from)).getValue());
         }
-        if (message.way.isTimer()
-                && message.deliveries.get(0).millis < message.begun + message.way.delayMillis()) {
-            sender.early++;
+
+        private void harm(Cell cell, Harm harm, long begun, long ended, String what) {
+            if (excuses.stream().noneMatch(it -> it.explains(harm, begun, ended))) {
+                cell.unexplained.add(what);
+            }
         }
-        int copies = Math.max(1, message.places().size());
-        sender.repeats += copies - 1;
-        for (Way group : readers(message).toList()) {
+
+        void count(Sent message) {
+            Cell sender = at(message.way, message.begun);
+            if (!message.isAcknowledged()) {
+                sender.firstFailure = sender.failed++ == 0 ? message.failure : sender.firstFailure;
+                String what = message + " has failed: " + message.failure;
+                harm(sender, Harm.NOTICED, message.begun, message.ended, what);
+            }
+            if (message.deliveries.isEmpty()) {
+                countLoss(message, sender);
+            } else if (message.way == Way.ROLLED_BACK) {
+                sender.unwanted++;
+                sender.broken.add(message + " was delivered");
+            } else {
+                if (message.way.isTimer() && message.deliveries.get(0).millis < message.due()) {
+                    sender.early++;
+                    sender.broken.add(message + " has fired early");
+                }
+                int copies = countCopies(message, sender);
+                readers(message).forEach(group -> countDeliveries(message, copies, group));
+            }
+        }
+
+        private void countLoss(Sent message, Cell sender) {
+            String what = message + " has reached nobody";
+            if (message.mustArrive()) {
+                sender.lost++;
+                sender.missing.add(what);
+            } else if (message.isAcknowledged() && message.way == Way.ONE_WAY) {
+                sender.lost++;
+                harm(sender, Harm.VANISHED, message.begun, message.ended + ONE_WAY_MILLIS, what);
+            }
+        }
+
+        private int countCopies(Sent message, Cell sender) {
+            List<String> places = message.places();
+            if (places.size() > 1) {
+                sender.repeats += places.size() - 1;
+                String what = message + " is stored at " + places;
+                if (message.way.isStoredOnce()) {
+                    sender.broken.add(what);
+                } else {
+                    harm(sender, Harm.NOTICED, message.begun, lastOf(message.deliveries), what);
+                }
+            }
+            return Math.max(1, places.size());
+        }
+
+        private void countDeliveries(Sent message, int copies, Way group) {
+            Cell reader = at(group, message.begun);
             List<Delivery> got = message.to(group);
             if (got.isEmpty()) {
-                cells.at(group, message.begun).lost++;
-                continue;
+                reader.lost++;
+                reader.missing.add(message + " has reached only other groups");
+                return;
             }
-            cells.at(group, message.begun).repeats += Math.max(0, got.size() - copies);
+            if (got.size() > copies) {
+                reader.repeats += got.size() - copies;
+                harm(reader, Harm.NOTICED, message.begun, lastOf(got), message + " came again");
+            }
             Way late = message.way.isHeldBack() ? message.way : group;
-            cells.at(late, message.ended)
-                    .pause(got.get(0).millis - message.ended - late.delayMillis());
+            at(late, message.ended).pause(got.get(0).millis - message.ended - late.delayMillis());
         }
-    }
 
-    private void countGaps(Way way, long from, long end, Cells cells) {
-        Stream<Long> times =
-                messages.get(way).values().stream()
-                        .filter(it -> it.isAcknowledged() && it.ended >= from)
-                        .map(it -> it.ended);
-        long last = from;
-        for (long millis : Stream.concat(times, Stream.of(end)).sorted().toList()) {
-            cells.at(way, last).pause(millis - last);
-            last = millis;
+        private static long lastOf(List<Delivery> got) {
+            return got.get(got.size() - 1).millis;
         }
-    }
 
-    private void countMovedKeys(long from, Cells cells) {
-        Map<String, String> queues = new HashMap<>();
-        for (Sent message : begunBetween(from, Long.MAX_VALUE).toList()) {
-            if (message.way.keepsOrder() && !message.places().isEmpty()) {
-                String queue = message.places().get(0).replaceAll("@.*", "");
-                String before = queues.put(message.key, queue);
-                if (before != null && !before.equals(queue)) {
-                    cells.at(message.way, message.begun).disorder++;
+        void countGaps(Way way, long end) {
+            LongStream times = acknowledgements(way).filter(it -> it >= from);
+            long last = from;
+            for (long millis : LongStream.concat(times, LongStream.of(end)).sorted().toArray()) {
+                at(way, last).pause(millis - last);
+                last = millis;
+            }
+        }
+
+        void countMovedKeys(List<Sent> due) {
+            Map<String, Sent> last = new HashMap<>();
+            for (Sent message : due) {
+                if (message.way.keepsOrder() && !message.queue().isEmpty()) {
+                    Sent before = last.put(message.way + message.key, message);
+                    if (before != null && !before.queue().equals(message.queue())) {
+                        Cell sender = at(message.way, message.begun);
+                        sender.disorder++;
+                        String what = message + " has moved to " + message.queue();
+                        harm(sender, Harm.MOVED, before.begun, message.ended, what);
+                    }
                 }
             }
         }
-    }
 
-    /** A failed send may be stored at any time, so it has no place in the order. */
-    private void countOvertaken(long from, Cells cells) {
-        Map<String, Integer> highest = new HashMap<>();
-        for (Delivery delivery : deliveries) {
-            Sent message = delivery.message;
-            if (delivery.group.keepsOrder()
-                    && message.isAcknowledged()
-                    && message.begun >= from
-                    && highest.merge(delivery.group + message.key, message.number, Math::max)
-                            > message.number
-                    && message.to(delivery.group).get(0).equals(delivery)) {
-                cells.at(delivery.group, message.begun).disorder++;
+        /** A failed send may be stored at any time, so it has no place in the order. */
+        void countOvertaken() {
+            Map<String, Integer> highest = new HashMap<>();
+            for (Delivery delivery : deliveries) {
+                Sent message = delivery.message;
+                if (delivery.group.keepsOrder()
+                        && message.isAcknowledged()
+                        && message.begun >= from
+                        && message.to(delivery.group).get(0).equals(delivery)) {
+                    String line = delivery.group + message.key + delivery.place.split("@", 2)[0];
+                    if (highest.merge(line, message.number, Math::max) > message.number) {
+                        Cell reader = at(delivery.group, message.begun);
+                        reader.disorder++;
+                        reader.broken.add(message + " came after " + highest.get(line));
+                    }
+                }
             }
         }
     }

@@ -1,21 +1,29 @@
 package io.apogeemq.e2e.failover;
 
+import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.node.NodeFiles;
+import io.apogeemq.node.Plan;
+import io.apogeemq.node.Replacements;
+import io.apogeemq.remoting.tls.ClientTls;
 import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -32,6 +41,8 @@ import org.awaitility.Awaitility;
 
 /** The cluster of {@code initCluster}. Confined to the test's thread. */
 public final class ThreeNodes implements AutoCloseable {
+    public static final String SHARED_NAME = "mq.test";
+
     /** The questions with which commands begin. */
     private static final Pattern FIRST_REQUEST_FAILED =
             Pattern.compile(
@@ -44,9 +55,10 @@ public final class ThreeNodes implements AutoCloseable {
     private final Host desk;
     private final Map<String, Host> hosts;
     private final List<String> founders;
-    private final Map<String, OsProcess> running = new HashMap<>();
+    private final Map<String, OsProcess> running = new ConcurrentHashMap<>();
     private Install tools;
     private String optionsOfNodes = "";
+    private AdminClient admin; // null until it is needed
 
     /** @param desk where the tools run */
     ThreeNodes(Path folder, Host desk, Map<String, Host> hosts) throws IOException {
@@ -67,7 +79,7 @@ public final class ThreeNodes implements AutoCloseable {
      * @param hosts by {@code NAME} or {@code NAME@ZONE}
      * @param founders how many of the hosts begin the cluster; the others wait for {@code addNode}
      */
-    ThreeNodes(
+    public ThreeNodes(
             Path folder,
             Host desk,
             Map<String, Host> hosts,
@@ -85,6 +97,34 @@ public final class ThreeNodes implements AutoCloseable {
         List<String> typed = hosts.keySet().stream().sorted().limit(founders).toList();
         String command = "initCluster --nodes " + String.join(",", typed);
         expectSuccess(run(desk, tools, "mqadmin", command + " " + String.join(" ", options)));
+    }
+
+    /**
+     * The nodes mq1 to mq3 of the guide, which share {@link #SHARED_NAME}. Programs in any language find
+     * those names at the {@link #desk}. The test is not shown without namespaces.
+     */
+    public static ThreeNodes named(Path folder, Network network) throws IOException {
+        network.obstacle().ifPresent(why -> abort(NOT_SHOWN + "no network namespaces: " + why));
+        Map<String, Host> hosts = new TreeMap<>();
+        Stream.of("mq1", "mq2", "mq3").forEach(it -> hosts.put(it, network.newHost()));
+        Path names = folder.resolve("hosts");
+        Host desk = knowing(names, network.newHost());
+        var nodes =
+                new ThreeNodes(folder, desk, hosts, Install.shared(), "--sharedName", SHARED_NAME);
+        List<String> shared =
+                hosts.values().stream().map(it -> it.ip() + " " + SHARED_NAME).toList();
+        Files.write(names, shared, APPEND);
+        return nodes;
+    }
+
+    /** Only the started process sees the mount. */
+    private static Host knowing(Path names, Host host) {
+        // gRPC's own resolver would find only one address of the shared name in this file.
+        String resolver = "export GRPC_DNS_RESOLVER=native RESOLV_MULTI=on; ";
+        String script = resolver + "mount --bind \"$0\" /etc/hosts; exec \"$@\"";
+        return new Host(
+                host.ip(),
+                host.command("unshare", "--mount", "sh", "-ec", script, names.toString()));
     }
 
     public static void writeHosts(Path folder, Map<String, Host> hosts) throws IOException {
@@ -106,6 +146,54 @@ public final class ThreeNodes implements AutoCloseable {
                 .collect(Collectors.toMap(ip -> ip, ip -> new Host(ip, desk.launcher())));
     }
 
+    public Path folder() {
+        return folder;
+    }
+
+    public Host desk() {
+        return desk;
+    }
+
+    public Path authority() {
+        return folder.resolve("cluster/admin/ca.pem");
+    }
+
+    public Host host(String node) {
+        return hosts.get(node);
+    }
+
+    /** The folder that {@code initCluster} has written for it. */
+    public Path home(String node) {
+        return folder.resolve("cluster").resolve(node);
+    }
+
+    /** The newest that a node has. */
+    Plan plan() {
+        Plan newest = Plan.unrecorded(new ClusterPlan(founders), Replacements.NONE);
+        for (String node : names()) {
+            try {
+                Plan known = Plan.parse(Files.readString(home(node).resolve(NodeFiles.PLAN)));
+                newest = known.isNewerThan(newest) ? known : newest;
+            } catch (NoSuchFileException notYet) {
+                // It has not joined.
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return newest;
+    }
+
+    /** For nodes that the test's own JVM can reach. That JVM does not know their names. */
+    public ControllersView controllers() {
+        if (admin == null) {
+            admin =
+                    AdminClient.connect(
+                            ipAddresses(ClusterPlan.NAME_SERVER_PORT),
+                            it -> it.credentials(administrator()).tls(ClientTls.unverified()));
+        }
+        return new ControllersView(this, admin);
+    }
+
     public List<String> names() {
         return List.copyOf(hosts.keySet());
     }
@@ -115,7 +203,7 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     /** The SDK takes several endpoints only in this form. */
-    String ipAddresses(int port) {
+    public String ipAddresses(int port) {
         return hosts.values().stream()
                 .map(it -> it.ip() + ":" + port)
                 .collect(Collectors.joining(";"));
@@ -181,21 +269,40 @@ public final class ThreeNodes implements AutoCloseable {
         start(node, Install.shared());
     }
 
-    void start(String node, Install release) {
+    public void start(String node, Install release) {
         running.put(node, run(hosts.get(node), release, "mqnode", "cluster/" + node));
     }
 
-    /** For its next start. DNS stays as it is. */
-    void moveTo(String node, Host host) {
+    /** Returns when it runs. */
+    public void boot(String node, Install release) {
+        start(node, release);
+        awaitBoot(node);
+    }
+
+    public void awaitBoot(String node) {
+        process(node).awaitStart(it -> it.contains("boot success"), "that it runs");
+    }
+
+    /** For its next start. DNS stays as it is until {@link #updateDns}. */
+    public void moveTo(String node, Host host) {
         hosts.put(node, host);
     }
 
-    void useToolsOf(Install release) {
+    public void updateDns() throws IOException {
+        writeHosts(folder, hosts);
+    }
+
+    public void useToolsOf(Install release) {
         tools = release;
     }
 
     public OsProcess process(String node) {
         return running.get(node);
+    }
+
+    /** Safe for any thread. */
+    public List<OsProcess> processesBut(String node) {
+        return running.keySet().stream().filter(it -> !it.equals(node)).map(running::get).toList();
     }
 
     /** How often a broker of the node has become the master, by its log. */
@@ -204,12 +311,12 @@ public final class ThreeNodes implements AutoCloseable {
     }
 
     /** Those of all nodes that have this text. */
-    List<String> logLines(String text) {
+    public List<String> logLines(String text) {
         return names().stream().flatMap(it -> logLines(it, text).stream()).toList();
     }
 
-    List<String> logLines(String node, String text) {
-        Path log = folder.resolve("cluster/" + node + "/logs/node.log");
+    public List<String> logLines(String node, String text) {
+        Path log = home(node).resolve("logs/node.log");
         try (Stream<String> lines =
                 Files.exists(log) ? Files.lines(log, ISO_8859_1) : Stream.empty()) {
             return lines.filter(it -> it.contains(text)).toList();
@@ -259,7 +366,7 @@ public final class ThreeNodes implements AutoCloseable {
         return mqadmin(command, Deadline.LONG.multipliedBy(3));
     }
 
-    String mqadmin(String command, Duration patience) {
+    public String mqadmin(String command, Duration patience) {
         OsProcess tool = beginMqadmin(command);
         // On a busy machine a request may time out. If nothing has changed, a user tries again.
         for (int i = 0; i < 5 && mayRepeat(command, tool, patience); i++) {
@@ -295,32 +402,32 @@ public final class ThreeNodes implements AutoCloseable {
         }
     }
 
-    String mqstore(String command) {
+    public String mqstore(String command) {
         return expectSuccess(run(desk, tools, "mqstore", command));
     }
 
     /** Runs a script of the shell in the folder that has {@code cluster/}. */
-    String shell(String script) {
+    public String shell(String script) {
         return expectSuccess(
                 OsProcess.start(
                         "shell", folder, environment(folder), desk.command("sh", "-ec", script)));
     }
 
-    int exitCodeOf(String command) {
+    public int exitCodeOf(String command) {
         try (OsProcess tool = beginMqadmin(command)) {
             return tool.awaitExit(Deadline.LONG);
         }
     }
 
     /** Whatever its exit code is. */
-    String outputOf(String command) {
+    public String outputOf(String command) {
         try (OsProcess tool = beginMqadmin(command)) {
             tool.awaitExit(Deadline.LONG);
             return String.join("\n", tool.out());
         }
     }
 
-    OsProcess beginMqadmin(String command) {
+    public OsProcess beginMqadmin(String command) {
         return run(desk, tools, "mqadmin", "--context cluster/admin " + command);
     }
 
@@ -348,14 +455,14 @@ public final class ThreeNodes implements AutoCloseable {
                 "4");
     }
 
-    static String expectSuccess(OsProcess process) {
+    public static String expectSuccess(OsProcess process) {
         try (process) {
             assertEquals(0, process.awaitExit(Deadline.LONG.multipliedBy(3)), process::toString);
             return String.join("\n", process.out());
         }
     }
 
-    void deleteData() throws IOException {
+    public void deleteData() throws IOException {
         for (String node : names()) {
             StoreFiles.onDisk().deleteTree(folder.resolve("cluster/" + node + "/data"));
         }
@@ -364,5 +471,8 @@ public final class ThreeNodes implements AutoCloseable {
     @Override
     public void close() {
         running.values().forEach(OsProcess::kill);
+        if (admin != null) {
+            admin.close();
+        }
     }
 }

@@ -16,7 +16,16 @@ public enum Way {
     TIMER("timer", 0, "delayed"),
     LONG_TIMER("longTimer", 0, "delayed"),
     CHECKED("checked", 0, "halves"),
+    ROLLED_BACK("rolledBack", 0, "halves"),
     REQUEST("request", 0, "requests"),
+    BATCH("batch", 0, "packed"),
+    /** Each message goes twice to a topic that de-duplicates. */
+    TWICE("twice", 0, "unique"),
+    PRIORITY("priority", 0, "ranked"),
+    /** The group {@code failing} fails them until they are dead letters. */
+    DOOMED("doomed", 0, "doomed"),
+    /** Each key has a lite topic. */
+    CHAT("chat", 0, "chats"),
     PUSH("push", 2, "spread", "single", "delayed", "halves"),
     PULL("pull", 2, "spread"),
     ORDERLY("orderly", 2, "keyed"),
@@ -25,6 +34,11 @@ public enum Way {
     SIMPLE("simple", 1, "spread"),
     SEND_BACK("sendBack", 1, "single"),
     REPLIER("replier", 1, "requests"),
+    SPECIAL("special", 1, "packed", "unique"),
+    BROADCAST("broadcast", 1, "packed"),
+    RANKING("ranking", 1, "ranked"),
+    DEAD_LETTERS("deadLetters", 1, "doomed"),
+    LITE("lite", 1, "chats"),
     SET_A("broker-a", 0, "broker-a"),
     SET_B("broker-b", 0, "broker-b"),
     SET_C("broker-c", 0, "broker-c"),
@@ -32,6 +46,23 @@ public enum Way {
 
     /** Each topic is only on the replica set of its name, so no retry elsewhere hides that set. */
     static final Set<Way> BY_SET = Set.of(SET_A, SET_B, SET_C, ALL_SETS);
+
+    /** Those that an application has only at a site {@link Application.Site#withAllKinds}. */
+    static final Set<Way> OTHER_KINDS =
+            Set.of(
+                    TIMER,
+                    CHECKED,
+                    ROLLED_BACK,
+                    BATCH,
+                    TWICE,
+                    PRIORITY,
+                    DOOMED,
+                    CHAT,
+                    SPECIAL,
+                    BROADCAST,
+                    RANKING,
+                    DEAD_LETTERS,
+                    LITE);
 
     /** For {@code mqadmin apply}; the argument is the application's prefix. */
     static final String TOPICS =
@@ -48,6 +79,22 @@ public enum Way {
             """
               %1$spop: {consumeModes: {%1$sspread: POP}}
               %1$sorderly: {consumeMessageOrderly: true}
+            """;
+
+    static final String OTHER_TOPICS =
+            """
+              %1$spacked: {queues: 1, queue.type: BatchCQ}
+              %1$sunique: {queues: 1, replicaSets: 1, dedup.window: 2m, dedup.by: key}
+              %1$sranked: {queues: 2, message.type: PRIORITY}
+              %1$sdoomed: {queues: 1}
+              %1$schats: {queues: 1, replicaSets: 1, message.type: LITE}
+            """;
+
+    static final String OTHER_GROUPS =
+            """
+              %1$sranking: {consumeModes: {%1$sranked: POP}}
+              %1$sfailing: {retryMaxTimes: 1, retryPolicy: 500ms}
+              %1$slite: {lite.bind.topic: %1$schats, consumeMessageOrderly: true}
             """;
 
     private final String word;
@@ -77,11 +124,16 @@ public enum Way {
     }
 
     boolean reads(Way sender) {
-        return !sends() && topics.containsAll(sender.topics);
+        return !sends() && sender != ROLLED_BACK && topics.containsAll(sender.topics);
+    }
+
+    /** Its members share the queues, so one of them may get everything. */
+    boolean pops() {
+        return this == POP || this == ORDERLY_POP || this == RANKING;
     }
 
     boolean keepsOrder() {
-        return topics.contains("keyed");
+        return topics.contains("keyed") || topics.contains("chats");
     }
 
     /** Its messages wait at the broker, so a late one is the pause of this way and not of a group. */
@@ -89,9 +141,13 @@ public enum Way {
         return topics.equals(DELAYED.topics) || topics.equals(TRANSACTIONAL.topics);
     }
 
-    /** The client never repeats its sends, so a second copy means that a timer has fired twice. */
     boolean isTimer() {
         return this == TIMER || this == LONG_TIMER;
+    }
+
+    /** The client never repeats its sends, or the topic de-duplicates. So a second copy is a fault. */
+    boolean isStoredOnce() {
+        return isTimer() || this == CHECKED || this == TWICE;
     }
 
     /** What the application has asked for, and so is no pause. */

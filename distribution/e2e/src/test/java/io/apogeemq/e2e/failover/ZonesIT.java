@@ -119,7 +119,7 @@ class ZonesIT {
         for (String zone : List.of("c", "b", "a")) {
             restart("back-" + zone, nodesOf(zone), old);
         }
-        NodesUnderTrafficIT.assertUnnoticed(traffic.finish(group -> true));
+        Traffic.assertUnnoticed(traffic.finish(group -> true));
     }
 
     private void start(Install release, boolean namesZones) throws IOException {

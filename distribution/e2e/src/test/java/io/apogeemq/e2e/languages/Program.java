@@ -5,6 +5,7 @@ import io.apogeemq.e2e.Peer;
 import io.apogeemq.e2e.Programs;
 import io.apogeemq.e2e.QuickJvm;
 import io.apogeemq.e2e.Recipes;
+import io.apogeemq.e2e.failover.ThreeNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,23 +78,22 @@ enum Program {
         return rights;
     }
 
-    ClientProcess start(NamedNodes cluster) {
-        Path home = cluster.folder().resolve(toString());
-        List<String> command = new ArrayList<>(cluster.desk().launcher());
-        command.addAll(
-                this == RUST ? List.of(CRATE + "/target/debug/witness") : java(cluster, home));
+    ClientProcess start(ThreeNodes nodes) {
+        Path home = nodes.folder().resolve(toString());
+        List<String> command = new ArrayList<>(nodes.desk().launcher());
+        command.addAll(this == RUST ? List.of(CRATE + "/target/debug/witness") : java(nodes, home));
         Map<String, String> variables =
                 Map.of(
                         "PROGRAM", toString(),
-                        "PASSWORD", NamedNodes.PASSWORD,
-                        "NAME_SERVERS", NamedNodes.NAME_SERVERS,
-                        "ENDPOINT", NamedNodes.ENDPOINT,
-                        "SSL_CERT_FILE", cluster.authority().toString());
+                        "PASSWORD", ClientsIT.PASSWORD,
+                        "NAME_SERVERS", ClientsIT.NAME_SERVERS,
+                        "ENDPOINT", ClientsIT.ENDPOINT,
+                        "SSL_CERT_FILE", nodes.authority().toString());
         return new ClientProcess(OsProcess.start(toString(), home, variables, command))
                 .awaitStart();
     }
 
-    private List<String> java(NamedNodes cluster, Path home) {
+    private List<String> java(ThreeNodes nodes, Path home) {
         String application = toString().replaceFirst("starter.*", "starter");
         Path built = SPRING.resolve(this + "/target");
         List<String> command =
@@ -106,7 +106,7 @@ enum Program {
                         "-cp",
                         built + "/classes:" + Peer.classPathIn(built),
                         "io.apogeemq.spring." + application + ".Application");
-        command.addAll(1, cluster.nodes().optionsOfApachesClient());
+        command.addAll(1, nodes.optionsOfApachesClient());
         return command;
     }
 

@@ -4,14 +4,10 @@ import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.ServerProcess;
-import io.apogeemq.e2e.failover.Network;
-import io.apogeemq.e2e.failover.ThreeNodes;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -54,44 +50,17 @@ class PythonLostStreamIT {
                                 + endpoints.replace("P", "" + gateway.port());
                 producers.add(RealClient.PYTHON_SDK.start(FOLDER, "undecided", settings));
             }
-            awaitNewChecks();
+            awaitNewChecks(producers);
 
             for (Runnable end : List.<Runnable>of(gateway::stop, gateway::kill, gateway::kill)) {
                 end.run();
                 gateway.start();
-                awaitNewChecks();
+                awaitNewChecks(producers);
             }
         }
     }
 
-    @Test
-    void withTlsAndANameThatNodesShare() throws IOException {
-        RealClient.PYTHON_SDK.install();
-        Path folder = FOLDER.resolve("nodes");
-        try (var network = new Network(folder.resolve("network"));
-                var cluster = NamedNodes.create(folder, network)) {
-            ThreeNodes nodes = cluster.nodes();
-            cluster.start();
-            cluster.admit(Map.of("T", "G"));
-            String settings =
-                    "pauseMillis=1000 topic=T tls=true endpoints=%s accessKey=%s secretKey=%s"
-                            .formatted(NamedNodes.ENDPOINT, NamedNodes.USER, NamedNodes.PASSWORD);
-            var trust = Map.of("GRPC_DEFAULT_SSL_ROOTS_FILE_PATH", cluster.authority().toString());
-            producers.add(
-                    RealClient.PYTHON_SDK
-                            .launch(cluster.desk(), folder, "undecided", settings, trust)
-                            .awaitStart());
-
-            for (String node : nodes.names()) {
-                nodes.mqadmin("checkNodes --wait 180 --stop " + node);
-                nodes.stop(node);
-                nodes.start(node);
-                awaitNewChecks();
-            }
-        }
-    }
-
-    private void awaitNewChecks() {
+    static void awaitNewChecks(List<ClientProcess> producers) {
         long since = System.currentTimeMillis();
         Predicate<ClientProcess> isAsked =
                 producer ->

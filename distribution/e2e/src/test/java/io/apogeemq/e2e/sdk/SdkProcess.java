@@ -4,7 +4,6 @@ import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
-import io.apogeemq.e2e.PeerProcess;
 import io.apogeemq.e2e.QuickJvm;
 import java.io.File;
 import java.io.IOException;
@@ -94,15 +93,6 @@ public final class SdkProcess implements AutoCloseable {
 
         public void awaitNote(String note) {
             await("@note " + id + " " + note);
-        }
-
-        /** The number behind a word such as {@code received=} in the last note; 0 without a note. */
-        long lastNoted(String word) {
-            return process.out().stream()
-                    .filter(line -> line.startsWith("@note " + id + " "))
-                    .reduce((earlier, later) -> later)
-                    .map(line -> PeerProcess.number(line, word))
-                    .orElse(0L);
         }
 
         public List<String> notes() {
