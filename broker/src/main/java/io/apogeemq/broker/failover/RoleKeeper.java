@@ -178,12 +178,12 @@ public final class RoleKeeper implements AutoCloseable {
         this.processStartNanos = machine.watch().startNanos();
         this.reportDueNanos = clock.nanoTime() + FIRST_REPORT.toNanos();
         this.masterSeenNanos = clock.nanoTime();
-        this.stop = new PlannedStop(identity.brokerName(), broker, clock);
         this.handOver = new HandOver(clock);
         this.leadReturn = new LeadReturn(clock, config.clients());
         this.resignation = new Resignation(broker, clock);
         this.client = machine.controlClient();
         this.controller = new ControllerClient(client, config.controllers(), clock);
+        this.stop = new PlannedStop(identity.brokerName(), broker, controller::areMostDown, clock);
         this.negotiation = new InSyncNegotiation(identity.brokerName(), controller);
         this.membership =
                 new Membership(
@@ -315,8 +315,12 @@ public final class RoleKeeper implements AutoCloseable {
                 isRegistered = true;
             }
             heartbeat();
+            stop.noteDecision();
             broker.failingTasks().succeeded(TASK);
         } catch (ControllerClient.Refused e) {
+            if (e.code() != ResponseCode.CONTROLLER_NOT_LEADER) {
+                stop.noteDecision();
+            }
             if (e.code() == ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED) {
                 isRegistered = false;
             } else if (e.code() == ResponseCode.CONTROLLER_BROKER_ID_INVALID) {
@@ -536,10 +540,10 @@ public final class RoleKeeper implements AutoCloseable {
             Set<Long> successors = now.slaves();
             successors.removeAll(now.header().absent());
             successors.removeAll(slaves.eligible());
-            if (successors.isEmpty()) {
-                stop.endHandOver();
-            } else {
+            if (!successors.isEmpty()) {
                 resign("this broker stops");
+            } else if (!stop.isRecovering()) {
+                stop.endHandOver();
             }
         } else if (now.header().mustYield()) {
             resign(

@@ -26,6 +26,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A master stops and gets its lead back, while clients keep their routes and heartbeats for as long as Apache's do. */
 class RestartTest {
@@ -118,6 +120,46 @@ class RestartTest {
 
                     cluster.pass(8);
                     assertFalse(cluster.isElected(master));
+                    assertTrue(cluster.trySend(master).isPresent());
+                });
+    }
+
+    /** Nobody answers it meanwhile, as if the whole cluster were stopping. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 5})
+    void aStoppingMasterServesItsOldRouteAfterAStallThatBeginsAtSecond(int second) {
+        play(
+                (cluster, master) -> {
+                    cluster.send(master, 1);
+                    master.stop(ScriptedCluster.FOR_GOOD);
+                    cluster.pass(second);
+
+                    long stall = 6 * Timeline.SECOND;
+                    cluster.controllers.freezeLeader(stall);
+                    cluster.brokers.stream().limit(2).forEach(it -> it.process().freeze(stall));
+                    cluster.pass(20);
+
+                    assertFalse(master.isDown() || cluster.isElected(master));
+                    assertTrue(cluster.trySend(master).isPresent());
+                    cluster.pass(30);
+                    assertTrue(master.isDown());
+                });
+    }
+
+    /** After a stall it may have to cut off the end of its log, and it closes its connections for that. */
+    @Test
+    void aStoppingMasterWaitsForClientsThatItHasLostInAStall() {
+        play(
+                (cluster, master) -> {
+                    RoutedClient member = join(cluster, "one", List.of(master));
+                    master.stop(ScriptedCluster.FOR_GOOD);
+                    cluster.pass(1);
+
+                    cluster.controllers.freezeLeader(3 * Timeline.SECOND);
+                    cluster.pass(2);
+                    member.disconnect();
+                    cluster.pass(3);
+
                     assertTrue(cluster.trySend(master).isPresent());
                 });
     }
