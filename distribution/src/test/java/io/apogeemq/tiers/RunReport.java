@@ -79,7 +79,7 @@ final class RunReport {
     /** An exceeded budget only warns, because machines differ. */
     void print(Duration budget) {
         if (elapsed().compareTo(budget) > 0) {
-            out.println("Warning: this run took more than its budget of " + minutes(budget) + ".");
+            out.println("Warning: this run took more than the budget of " + minutes(budget) + ".");
         }
         print();
     }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A Java file among the tests. It is read as text, so nothing needs to be built. The patterns rely on
@@ -88,6 +89,9 @@ public record TestSource(Path file, String name, String parent, String code) {
     }
 
     private List<String> gateMethods() {
+        if (Stream.of(OF_THE_GATE.split("\\|", -1)).noneMatch(it -> code.contains('@' + it))) {
+            return List.of(); // as for most classes, and the search for each method is slow
+        }
         return testMethods().stream().filter(this::isGateOnly).toList();
     }
 

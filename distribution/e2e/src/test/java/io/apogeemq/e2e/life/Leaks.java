@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Compares the {@link Levels} of the nodes and the visitor with those at its creation. Confined to the test's thread. */
+/** Finds what a churn leaves behind in the {@link Levels} of the nodes and the visitor. Confined to the test's thread. */
 final class Leaks {
     private static final int SAMPLES = 15;
     private static final Duration BETWEEN_SAMPLES = Duration.ofSeconds(8);
@@ -25,10 +25,18 @@ final class Leaks {
                             "counters\\.(History|Inflow|Outflow|Tally)$|concurrent\\.Histogram$",
                             // A new topic and its readers are watched for up to an hour.
                             "LogTruncation\\$",
+                            // The samples of a group's pace cover the last minute.
+                            "lag\\.Pace\\$Sample$",
+                            // Wrong passwords share a fixed number of lanes.
+                            "PasswordTurns\\$Lane$",
+                            // Each term has a line in the file of epochs.
+                            "EpochFile\\$Epoch$",
                             // Refusals have at most 300 rows.
                             "inspect\\.Refused|RefusalCounts\\$",
                             // The offsets of a deleted topic stay while the log has its records.
                             "QueueRegistry\\$Queue$|QueueOffsets\\$OfTopic$",
+                            // Each thread that reads has a fixed number of windows.
+                            "\\.(EntryWindow|EntryBuffer)$",
                             // Each connection has small caches.
                             "\\.(HostAddress|HeaderLayout|KnownValues|FieldTable)$"));
 
@@ -37,43 +45,49 @@ final class Leaks {
 
     private final BusyCluster cluster;
     private final OsProcess visitor;
-    private final Map<String, Levels> before;
 
     Leaks(BusyCluster cluster, OsProcess visitor) {
         this.cluster = cluster;
         this.visitor = visitor;
-        before = levels();
     }
 
     /**
-     * Fails if a count stays higher by so much. Requests under way and idle threads raise some for a while,
-     * so a count has leaked only if it is up in every sample.
+     * Plays the churn twice. Fails if a count rises by so much both times, and then stays up. A cache that
+     * fills rises only once, and what is swept now and then does not stay.
      */
-    void assertNone(int least) {
-        Map<String, Long> risen = rises(least);
+    void assertNone(Runnable churn, int least) {
+        Map<String, Levels> first = levels();
+        churn.run();
+        Map<String, Levels> second = levels();
+        churn.run();
+        Map<String, Long> risen = rises(first, second, least);
+        risen.keySet().retainAll(rises(second, levels(), least).keySet());
+        removeKnown(risen);
+        for (int i = 0; i < SAMPLES && !risen.isEmpty(); i++) {
+            Stutter.pause(BETWEEN_SAMPLES);
+            risen.keySet().retainAll(rises(second, levels(), least).keySet());
+        }
+        assertEquals(Map.of(), risen, "what rises with each round");
+    }
+
+    private static void removeKnown(Map<String, Long> risen) {
         if (risen.keySet().stream().anyMatch(it -> it.endsWith(".BrokerTerm"))) {
             Known.OLD_TERMS_STAY.note(risen.size() + " counts have risen");
-            risen.keySet()
-                    .removeIf(it -> it.matches("mq. io\\.apogeemq.*")); // a term has hundreds of
-            // classes
+            // A term holds objects of hundreds of classes.
+            risen.keySet().removeIf(it -> it.matches("mq. io\\.apogeemq.*"));
         }
         if (risen.keySet().removeIf(OF_DELETED_QUEUES.asPredicate())) {
             Known.DELETED_QUEUES_STAY.note("their tails are still in memory");
         }
-        for (int i = 1; i < SAMPLES && !risen.isEmpty(); i++) {
-            Stutter.pause(BETWEEN_SAMPLES);
-            risen.keySet().retainAll(rises(least).keySet());
-        }
-        assertEquals(Map.of(), risen, "what has risen");
     }
 
-    private Map<String, Long> rises(int least) {
+    private static Map<String, Long> rises(
+            Map<String, Levels> before, Map<String, Levels> after, int least) {
         Map<String, Long> rises = new TreeMap<>();
-        levels().forEach(
-                        (process, now) ->
-                                now.risesSince(before.get(process), least)
-                                        .forEach(
-                                                (name, it) -> rises.put(process + " " + name, it)));
+        after.forEach(
+                (process, now) ->
+                        now.risesSince(before.get(process), least)
+                                .forEach((name, it) -> rises.put(process + " " + name, it)));
         rises.keySet().removeIf(KEPT.asPredicate());
         return rises;
     }

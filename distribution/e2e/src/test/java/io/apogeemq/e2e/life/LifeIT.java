@@ -54,8 +54,7 @@ class LifeIT {
 
     private static final int MINUTES = Integer.getInteger("life.minutes", 10);
     private static final int MINUTES_OF_A_TABLE = 10;
-    private static final int VISITS = 12;
-    private static final int ROUNDS_OF_THE_LEAD = 2;
+    private static final int VISITS = 9;
 
     /** Netty then logs an error for a buffer that is collected without a release. */
     private static final String FIND_LEAKS = "JAVA_OPT_EXT=-Dio.netty.leakDetection.level=advanced";
@@ -157,24 +156,19 @@ class LifeIT {
     @Test
     @Order(3)
     void churnLeavesNothingBehind() {
-        visit(Visitor.KINDS_OF_CONSUMERS); // each kind of consumer has run before the first
-        // measurement
-
         var leaks = new Leaks(cluster, visitor);
-        visit(VISITS);
-        leaks.assertNone(VISITS / Visitor.KINDS_OF_CONSUMERS);
+        leaks.assertNone(() -> visit(VISITS), VISITS / Visitor.KINDS_OF_CONSUMERS);
+        leaks.assertNone(this::passTheLeadAround, 2); // each member gets two new terms
+    }
 
-        leaks = new Leaks(cluster, visitor);
+    private void passTheLeadAround() {
         SyncStateData.Group set = nodes.controllers().sets().get("broker-a");
-        for (int round = 0; round < ROUNDS_OF_THE_LEAD; round++) {
-            Stream.concat(
-                            set.inSyncReplicas().stream()
-                                    .map(SyncStateData.Replica::brokerAddress)
-                                    .filter(it -> !it.equals(set.masterAddress())),
-                            Stream.of(set.masterAddress()))
-                    .forEach(it -> cluster.elect("broker-a", HostAndPort.parse(it).host()));
-        }
-        leaks.assertNone(2 * ROUNDS_OF_THE_LEAD); // each round gives each member two new terms
+        Stream<String> slaves =
+                set.inSyncReplicas().stream()
+                        .map(SyncStateData.Replica::brokerAddress)
+                        .filter(it -> !it.equals(set.masterAddress()));
+        Stream.concat(slaves, Stream.of(set.masterAddress()))
+                .forEach(it -> cluster.elect("broker-a", HostAndPort.parse(it).host()));
     }
 
     @Test
