@@ -343,7 +343,7 @@ class SickNodeIT {
     private SSLContext trustingTheCluster() throws IOException, GeneralSecurityException {
         KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
         authorities.load(null, null);
-        try (InputStream ca = Files.newInputStream(folder.resolve("cluster/admin/ca.pem"))) {
+        try (InputStream ca = Files.newInputStream(nodes.authority())) {
             authorities.setCertificateEntry(
                     "ca", CertificateFactory.getInstance("X.509").generateCertificate(ca));
         }

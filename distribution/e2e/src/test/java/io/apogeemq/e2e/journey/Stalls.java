@@ -54,7 +54,6 @@ final class Stalls {
                             CompletableFuture.runAsync(() -> stallBeside(awaitOne(before), millis));
                     action.run();
                     stalls.join();
-                    nodes.controllers().awaitInSync();
                 });
         excuse.end();
     }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  */
 final class SecuredNodes extends SdkCluster {
     static final Credentials USER = new Credentials("application", "password-of-the-application");
-    static final String SHARED_NAME = "mq.test";
+    static final String SHARED_NAME = ThreeNodes.SHARED_NAME;
 
     private final Path folder;
     private final Network network;
