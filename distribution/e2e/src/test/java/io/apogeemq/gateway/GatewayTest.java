@@ -725,6 +725,22 @@ class GatewayTest {
     }
 
     @Test
+    void aPushConsumerThatRepeatsAnAttemptGetsWhatItHasMissedAndNothingElse() {
+        cluster.topic("Late", 1, a);
+        var request = receiving("Waiters", "Late", "a").clearInvisibleDuration().setAutoRenew(true);
+        client.send(message("Late", "in work"));
+        client.receive(request.setAttemptId("arrived"), 1);
+        client.send(message("Late", "missed"));
+        client.receive(request.setAttemptId("lost"), 1);
+
+        List<Message> again = client.receive(request.setAttemptId("lost"), 1);
+
+        assertEquals(List.of("missed"), bodies(again));
+        assertEquals(1, again.get(0).getSystemProperties().getDeliveryAttempt());
+        assertCode(Code.MESSAGE_NOT_FOUND, client.receive(request.setAttemptId("next")).status());
+    }
+
+    @Test
     void aSkipPassesOneOpenMessageAndLosesNoOther() {
         orderlyGroup("InOrder");
         for (String name : List.of("InOrder", "AnyOrder")) {

@@ -48,6 +48,7 @@ public final class Client {
     private final BrokerConnections brokers;
     private final LiteTopics liteTopics;
     private final Watches watches;
+    private final LastAnswers lastAnswers;
     private final Recent<TopicConfig> topics = new Recent<>(this);
     private final Recent<SubscriptionGroupConfig> groups = new Recent<>(this);
     private final Starts starts = new Starts(this);
@@ -76,6 +77,7 @@ public final class Client {
         charge.add(BYTES_OF_CONNECTIONS);
         this.liteTopics = new LiteTopics(charge);
         this.watches = new Watches(charge);
+        this.lastAnswers = new LastAnswers(charge);
         this.brokers = connector.connect(this, peer.ioThread());
     }
 
@@ -169,6 +171,10 @@ public final class Client {
 
     public Watches watches() {
         return watches;
+    }
+
+    public LastAnswers lastAnswers() {
+        return lastAnswers;
     }
 
     /** How long its receives wait, if its settings say that. */

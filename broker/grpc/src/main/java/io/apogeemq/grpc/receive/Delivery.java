@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.grpc.call.Call;
+import io.apogeemq.grpc.call.LastAnswers;
 import io.apogeemq.grpc.call.Responses;
 import io.apogeemq.grpc.call.Sdk;
 import io.apogeemq.grpc.cluster.Target;
@@ -92,6 +93,11 @@ final class Delivery {
 
     boolean isEmpty() {
         return leased.isEmpty();
+    }
+
+    LastAnswers.Answer asAnswer() {
+        return new LastAnswers.Answer(
+                pop.attemptId(), master, leased.stream().map(it -> it.popped().receipt()).toList());
     }
 
     boolean hasBegun() {

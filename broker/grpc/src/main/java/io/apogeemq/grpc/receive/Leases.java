@@ -3,6 +3,7 @@ package io.apogeemq.grpc.receive;
 import apache.rocketmq.v2.Code;
 import com.google.protobuf.ByteString;
 import io.apogeemq.grpc.call.Call;
+import io.apogeemq.grpc.call.LastAnswers;
 import io.apogeemq.grpc.call.Request;
 import io.apogeemq.grpc.cluster.Destination;
 import io.apogeemq.grpc.cluster.Target;
@@ -87,6 +88,10 @@ record Leases(Call call, String group, String topic) {
                                 send(handle.receipt(), request, answer -> null);
                             }
                         });
+    }
+
+    void giveBack(LastAnswers.Answer lost) {
+        lost.receipts().forEach(it -> giveBack(lost.master(), new ReceiptHandle(it, "", 0, 0)));
     }
 
     /** Copies a message to the group's dead letters, and then acknowledges it. */

@@ -8,6 +8,7 @@ import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.grpc.call.Call;
 import io.apogeemq.grpc.call.Client;
+import io.apogeemq.grpc.call.LastAnswers;
 import io.apogeemq.grpc.call.PlannedTopic;
 import io.apogeemq.grpc.call.Responses;
 import io.apogeemq.grpc.call.StreamHandler;
@@ -53,6 +54,7 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
     private Pop pop;
     private Target asked; // by the latest pop; null before the first
     private Delivery delivery; // null until there are messages
+    private LastAnswers.Source source; // null unless the gateway must notice a lost answer
 
     public Receive(Call call, Responses<ReceiveMessageResponse> out, int maxMessageBytes) {
         this.call = call;
@@ -124,6 +126,9 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
     /** A push consumer has a receive open for each master. A simple consumer has one for all. */
     private CompletableFuture<Void> popQueues(SubscriptionGroupConfig group) {
         if (pop.isHeld()) {
+            if (!group.consumeMessageOrderly() && !pop.attemptId().isEmpty()) {
+                giveBackLostAnswer();
+            }
             return popAtOne(group);
         }
         return call.route(topic())
@@ -133,6 +138,16 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
                                 route.holders().size() < 2
                                         ? popAtOne(group)
                                         : popAtAll(group, route));
+    }
+
+    /** The master would renew its leases for hours. It knows only the attempts of orderly groups. */
+    private void giveBackLostAnswer() {
+        source = new LastAnswers.Source(pop.group(), topic(), pop.brokerName());
+        call.client()
+                .lastAnswers()
+                .remove(source)
+                .filter(it -> it.attemptId().equals(pop.attemptId()))
+                .ifPresent(lost -> Leases.aside(call, pop).giveBack(lost));
     }
 
     private CompletableFuture<Void> popAtAll(SubscriptionGroupConfig group, Route route) {
@@ -181,6 +196,9 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
             subscribe();
             if (pop.isHeld()) {
                 call.client().borrowFrom(lender(from));
+            }
+            if (source != null) {
+                call.client().lastAnswers().put(source, delivery.asAnswer());
             }
             call.charge().add(answer.body().readableBytes());
             delivery.begin();
