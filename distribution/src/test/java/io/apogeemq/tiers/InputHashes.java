@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /**
  * Hashes what the result of a check depends on. For a test class that is every file of the checkout,
- * except the test classes that it does not use, and the manual if it does not read it.
+ * except the test classes and end-to-end fixtures that it does not use, and the manual if it does not read it.
  */
 final class InputHashes {
     private static final Pattern NAMES_A_PAGE = Pattern.compile("[\"/]docs[\"/]|\\.md\"");
@@ -38,8 +38,11 @@ final class InputHashes {
                 sources.all().stream()
                         .filter(it -> NAMES_A_PAGE.matcher(it.code()).find())
                         .collect(Collectors.toSet());
-        for (TestSource test : sources.testClasses()) {
-            ofTests.put(test.file(), hash(Files.readAllBytes(test.file())));
+        for (TestSource test : sources.all()) {
+            // Other modules have fixtures that JUnit loads by itself.
+            if (test.isTestClass() || test.packageName().startsWith("io.apogeemq.e2e")) {
+                ofTests.put(test.file(), hash(Files.readAllBytes(test.file())));
+            }
         }
         List<String> shared = new ArrayList<>(List.of(Runtime.version().toString()));
         List<String> manual = new ArrayList<>();

@@ -56,6 +56,16 @@ class ReleaseGateTest {
     }
 
     @Test
+    void anEndToEndFixtureCountsOnlyForItsUsers() throws Exception {
+        String fixture = TESTS.replace("/p/", "/e2e/") + "Nodes.java";
+        append(fixture, "class Nodes {}");
+        append(TESTS + "CIT.java", "\nio.apogeemq.e2e.Nodes.start();");
+        run();
+
+        assertEquals(List.of("CIT"), runAfterChanging(fixture));
+    }
+
+    @Test
     void goesOnWhereItWasInterrupted() throws Exception {
         build.interruptedAt = "BTest";
         assertThrows(InterruptedException.class, this::run);

@@ -41,7 +41,7 @@ final class Fate {
         this.jobs = jobs;
     }
 
-    /** Returns when every fault has ended. */
+    /** Returns when every fault has ended, and all messages are checked. */
     void play(Duration time) {
         long end = System.nanoTime() + time.toNanos();
         var excuse = traffic.excuse(NOTICED, VANISHED);
@@ -52,7 +52,8 @@ final class Fate {
             traffic.awaitLagBelow(MOST_LAG);
         }
         jobs.finish();
-        traffic.check();
+        LifeIT.say(toString());
+        traffic.checkAndForget("later");
         excuse.end();
     }
 

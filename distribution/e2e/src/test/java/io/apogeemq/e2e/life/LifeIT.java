@@ -129,9 +129,7 @@ class LifeIT {
         visitor.writeLine("roam");
         for (int minute = 0; minute < MINUTES; minute += MINUTES_OF_A_TABLE) {
             fate.play(Duration.ofMinutes(Math.min(MINUTES_OF_A_TABLE, MINUTES - minute)));
-            say(fate.toString());
             assertTrue(visitor.isAlive(), visitor::toString);
-            traffic.checkAndForget("later");
         }
         visit(0);
     }
