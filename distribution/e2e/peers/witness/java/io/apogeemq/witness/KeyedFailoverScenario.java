@@ -18,18 +18,16 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyContext;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
-import org.apache.rocketmq.client.producer.SendCallback;
-import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.client.producer.selector.SelectMessageQueueByHash;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 
 /**
- * Sends to the six queues of {@code orders} in every way, with a new route every 100 ms, and counts what goes wrong.
+ * Sends by key to the six queues of {@code keyed}, with a new route every 100 ms, and counts what goes wrong.
  * The first line of input lets a second orderly consumer join. The second ends it, after some more sends.
  */
-final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderly {
+final class KeyedFailoverScenario implements MessageListenerOrderly {
     private static final String TOPIC = "keyed";
     private static final int KEYS = 6;
     private static final int MOST_STARTS = 20;
@@ -38,17 +36,12 @@ final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderl
 
     private final Bench bench;
     private final DefaultMQProducer producer;
-    private final ScheduledExecutorService senders = Executors.newScheduledThreadPool(KEYS + 3);
+    private final ScheduledExecutorService senders = Executors.newScheduledThreadPool(KEYS);
     private final Map<String, Integer> counts = new ConcurrentSkipListMap<>();
     private final Map<Integer, MessageQueue> queueOfKey = new ConcurrentHashMap<>();
     private final AtomicIntegerArray sent = new AtomicIntegerArray(KEYS);
     private final AtomicIntegerArray received = new AtomicIntegerArray(KEYS);
     private final Set<MessageQueue> inListener = ConcurrentHashMap.newKeySet();
-    private final Set<String> missingOneWay = ConcurrentHashMap.newKeySet();
-
-    private interface Send {
-        void run() throws Exception;
-    }
 
     private KeyedFailoverScenario(Bench bench) throws Exception {
         this.bench = bench;
@@ -63,13 +56,9 @@ final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderl
 
     private String play() throws Exception {
         join();
-        IntStream.range(0, KEYS).forEach(key -> repeat("failedKeyed", () -> sendKeyed(key)));
-        repeat("failedSync", () -> producer.send(message("sync")));
-        repeat("failedAsync", () -> producer.send(message("async"), this));
-        repeat("failedOneWay", this::sendOneWay);
+        IntStream.range(0, KEYS).forEach(this::keepSending);
         awaitMore(20);
-        counts.keySet().removeIf(it -> it.startsWith("failed")); // of cold servers
-        missingOneWay.clear();
+        counts.remove("failed"); // of cold servers
         bench.note("flowing");
         bench.nextLine();
         join();
@@ -77,12 +66,8 @@ final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderl
         awaitMore(50);
         senders.shutdown();
         senders.awaitTermination(1, TimeUnit.MINUTES);
-        for (int key = 0; key < KEYS; key++) {
-            sendKeyed(key); // follows the one-way sends to its queue
-        }
         awaitMore(0);
         List.of("moved", "skipped", "twoOwners").forEach(it -> counts.putIfAbsent(it, 0));
-        counts.put("missingOneWay", missingOneWay.size());
         counts.put(
                 "sets",
                 (int)
@@ -118,13 +103,13 @@ final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderl
                 () -> "sent " + sent + ", received " + received + ", " + counts);
     }
 
-    private void repeat(String failure, Send send) {
+    private void keepSending(int key) {
         Runnable counted =
                 () -> {
                     try {
-                        send.run();
+                        sendKeyed(key);
                     } catch (Exception e) {
-                        count(failure);
+                        count("failed");
                     }
                 };
         senders.scheduleWithFixedDelay(counted, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
@@ -132,7 +117,7 @@ final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderl
 
     /** After a failure, the next call sends the same message. */
     private void sendKeyed(int key) throws Exception {
-        Message next = message(key + " " + (sent.get(key) + 1));
+        Message next = new Message(TOPIC, (key + " " + (sent.get(key) + 1)).getBytes(UTF_8));
         MessageQueue queue =
                 producer.send(next, new SelectMessageQueueByHash(), key).getMessageQueue();
         sent.incrementAndGet(key);
@@ -141,34 +126,15 @@ final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderl
         }
     }
 
-    private void sendOneWay() throws Exception {
-        String name = "oneway-" + System.nanoTime();
-        missingOneWay.add(name);
-        producer.sendOneway(message(name));
-    }
-
-    @Override
-    public void onSuccess(SendResult result) {}
-
-    @Override
-    public void onException(Throwable failure) {
-        count("failedAsync");
-    }
-
     @Override
     public ConsumeOrderlyStatus consumeMessage(List<MessageExt> one, ConsumeOrderlyContext from) {
         if (!inListener.add(from.getMessageQueue())) {
             count("twoOwners");
         }
         String[] words = new String(one.get(0).getBody(), UTF_8).split(" ", -1);
-        missingOneWay.remove(words[0]);
-        if (words.length == 2) {
-            int number = Integer.parseInt(words[1]);
-            if (number
-                    > received.getAndAccumulate(Integer.parseInt(words[0]), number, Math::max)
-                            + 1) {
-                count("skipped");
-            }
+        int number = Integer.parseInt(words[1]);
+        if (number > received.getAndAccumulate(Integer.parseInt(words[0]), number, Math::max) + 1) {
+            count("skipped");
         }
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5)); // so that two owners would meet
         inListener.remove(from.getMessageQueue());
@@ -177,9 +143,5 @@ final class KeyedFailoverScenario implements SendCallback, MessageListenerOrderl
 
     private void count(String what) {
         counts.merge(what, 1, Integer::sum);
-    }
-
-    private static Message message(String body) {
-        return new Message(TOPIC, body.getBytes(UTF_8));
     }
 }

@@ -83,7 +83,6 @@ final class Scenarios {
         BY_NAME.put("rebalance", new RebalanceScenario());
         BY_NAME.put("endure", new EnduranceScenario());
         BY_NAME.put("default-clients", DefaultClientsScenario::run);
-        BY_NAME.put("failover", FailoverScenario::run);
         BY_NAME.put("orders", OrdersScenario::run);
     }
 

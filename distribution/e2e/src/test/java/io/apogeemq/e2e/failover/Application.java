@@ -76,6 +76,11 @@ public enum Application {
                     nodes.optionsOfApachesClient());
         }
 
+        /** Without TLS, a user and gateways. */
+        static Site open(Host host, String nameServers) {
+            return new Site(host, nameServers, "", Credentials.NONE, List.of());
+        }
+
         /** Where applications use only the light ways of {@link Way#BY_SET}. */
         public Site bySet() {
             return with(BY_SET);

@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 final class ElectedGroup implements AutoCloseable {
     static final String NAME = "group";
     static final int MEMBERS = 3;
+    private static final Duration ROUTE_INTERVAL = Duration.ofSeconds(2);
     private static final String JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
 
     private final Path folder;
@@ -72,6 +73,8 @@ final class ElectedGroup implements AutoCloseable {
             settings.put("controllerAddr", controller.address());
             settings.put("mappedFileSizeCommitLog", "1m");
             settings.put("maxMessageSize", "100000");
+            settings.put("clientRouteInterval", "" + ROUTE_INTERVAL.toMillis());
+            settings.putAll(Application.QUICK_CHECKS);
             brokers.add(
                     ServerProcess.broker(
                             host,
@@ -131,8 +134,22 @@ final class ElectedGroup implements AutoCloseable {
         }
     }
 
-    /** Runs a command that must succeed, in the group's folder. */
-    void mqadmin(String arguments) {
+    /** Returns when these applications work. */
+    Traffic startTraffic(String name, Application.Site site, Application... applications)
+            throws IOException {
+        var traffic = new Traffic(folder.resolve(name), List.of(applications));
+        mqadmin("apply --wait 60 -f " + name + "/topics.yaml -n " + nameServers());
+        try {
+            traffic.start(site, ROUTE_INTERVAL);
+        } catch (AssertionError e) {
+            traffic.close();
+            throw e;
+        }
+        traffic.step("start");
+        return traffic;
+    }
+
+    private void mqadmin(String arguments) {
         List<String> command =
                 new ArrayList<>(List.of("sh", Install.shared().script("mqadmin").toString()));
         command.addAll(List.of(arguments.split(" ")));

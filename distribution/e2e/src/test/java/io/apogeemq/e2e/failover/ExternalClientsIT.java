@@ -5,15 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.Peer;
 import io.apogeemq.e2e.PeerProcess;
 import io.apogeemq.e2e.ServerProcess;
+import io.apogeemq.e2e.failover.Application.Site;
 import io.apogeemq.remoting.client.FaultyProxy;
 import io.apogeemq.remoting.server.TestPorts;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,8 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ExternalClientsIT {
     private static final Path FOLDER = Install.folderFor(ExternalClientsIT.class);
-    private static final String FAILOVER = "failover";
-    private static final int SOME_SENDS = 30;
     private static final int VIP_BELOW = 2;
 
     private static final Deque<AutoCloseable> started = new ArrayDeque<>();
@@ -127,28 +126,18 @@ class ExternalClientsIT {
     /** The one outside is of release 4, and uses the VIP channel as old clients do. */
     @Order(3)
     @Test
-    void clientsInsideAndOutsideGoOnWhenTheMasterIsKilled() {
+    void clientsInsideAndOutsideGoOnWhenTheMasterIsKilled() throws IOException {
         stranger.close();
-        Host inside = network.newHost();
         String nameServer = group.nameServers().replace(Host.LOCAL.ip(), network.local().ip());
-        List<PeerProcess> clients =
+        Site near = Site.open(network.newHost(), nameServer);
+        Site far =
+                Site.open(outside, externalNameServer)
+                        .with("-Dcom.rocketmq.sendMessageWithVIPChannel=true");
+        List<Traffic> clients =
                 List.of(
-                        start(
-                                PeerProcess.start(
-                                        inside,
-                                        Peer.ROCKETMQ_5,
-                                        FOLDER.resolve("inside"),
-                                        nameServer,
-                                        List.of())),
-                        start(
-                                PeerProcess.start(
-                                        outside,
-                                        Peer.ROCKETMQ_4,
-                                        FOLDER.resolve("outside"),
-                                        externalNameServer,
-                                        List.of("-Dcom.rocketmq.sendMessageWithVIPChannel=true"))));
-        clients.forEach(client -> client.begin(FAILOVER));
-        clients.forEach(ExternalClientsIT::awaitTraffic);
+                        start(group.startTraffic("inside", near.ordered(), Application.APACHE5)),
+                        start(group.startTraffic("outside", far.ordered(), Application.APACHE4)));
+        clients.forEach(it -> it.excuse(Excuse.Harm.NOTICED));
 
         ServerProcess old = group.awaitWhole();
         old.kill();
@@ -157,21 +146,9 @@ class ExternalClientsIT {
                                 "the master is replaced",
                                 it -> !List.of("", old.address()).contains(it.masterAddress()))
                         .masterAddress();
-        clients.forEach(ExternalClientsIT::awaitTraffic);
+        clients.forEach(Traffic::check);
 
-        for (PeerProcess client : clients) {
-            client.say("stop");
-            System.out.println(client.end(FAILOVER)); // fails if something is lost or skipped
-        }
         assertTrue(vipPorts.get(group.brokers().indexOf(group.brokerAt(successor))).accepted() > 0);
-    }
-
-    /** Waits until both groups of the client have consumed messages that it sends from now on. */
-    private static void awaitTraffic(PeerProcess client) {
-        long enough = client.lastNoted(FAILOVER, "acknowledged=") + SOME_SENDS;
-        Deadline.await(
-                () -> client.lastNoted(FAILOVER, "consumed=") >= enough,
-                () -> "not " + enough + " consumed: " + client);
     }
 
     private static <T extends AutoCloseable> T start(T part) {

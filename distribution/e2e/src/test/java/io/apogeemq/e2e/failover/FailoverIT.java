@@ -1,6 +1,9 @@
 package io.apogeemq.e2e.failover;
 
 import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
+import static io.apogeemq.e2e.failover.Application.APACHE4;
+import static io.apogeemq.e2e.failover.Application.APACHE5;
+import static io.apogeemq.e2e.failover.Application.OURS;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -11,75 +14,106 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
-import io.apogeemq.e2e.Peer;
-import io.apogeemq.e2e.PeerProcess;
 import io.apogeemq.e2e.ServerProcess;
+import io.apogeemq.e2e.failover.Application.Site;
+import io.apogeemq.e2e.journey.Journey;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * One group of brokers goes through one fault after the other, while a producer and two consumer
- * groups of RocketMQ's client work. The witness's {@code Ledger} checks what they have seen.
+ * Three {@code mqbroker} with a controller hand over the lead, and then meet one fault after the other. A
+ * halted node would also stall masters, so only here can a hand-over be slow and still go unnoticed.
  *
  * <p>On a busy machine a healthy broker can be taken for dead, and the next fault is then one too
  * many to go on. Such a fault is undone and played again. No message may be lost even so.
  */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Journey
 @GateOnly
 class FailoverIT {
     private static final Path FOLDER = Install.folderFor(FailoverIT.class);
     private static final int ROUNDS = Integer.getInteger("failover.rounds", 1);
     private static final int ATTEMPTS = 10;
-    private static final String SCENARIO = "failover";
 
-    // The witness sends at most 150 messages a second, and counts them ten times a second.
-    private static final int SOME_SENDS = 30;
-    private static final int SENDS_OF_TWO_LEASES = 450;
+    // Each way sends four times a second.
+    private static final int SOME_SENDS = 4;
+    private static final int SENDS_OF_TWO_LEASES = 16;
+
+    /** So each fault meets renewals of queue locks, which otherwise come every 20 s. */
+    private static final String QUICK_LOCKS = "-Drocketmq.client.rebalance.lockInterval=500";
 
     private static Network network;
     private static ElectedGroup group;
-    private static PeerProcess clients;
+    private static Traffic traffic;
 
     @BeforeAll
-    static void startAll() {
+    static void startAll() throws IOException {
         network = new Network(FOLDER.resolve("network"));
         group = new ElectedGroup(FOLDER, network);
-        clients =
-                PeerProcess.start(Peer.ROCKETMQ_5, FOLDER.resolve("clients"), group.nameServers());
         group.awaitWhole();
-        clients.begin(SCENARIO);
-        awaitTraffic();
+        Site site = Site.open(Host.LOCAL, group.nameServers()).with(QUICK_LOCKS);
+        traffic = group.startTraffic("clients", site, APACHE4, APACHE5, OURS);
     }
 
     @AfterAll
     static void stopAll() throws Exception {
-        for (AutoCloseable part : new AutoCloseable[] {clients, group, network}) {
+        for (AutoCloseable part : new AutoCloseable[] {traffic, group, network}) {
             if (part != null) {
                 part.close();
             }
         }
     }
 
-    @TestFactory
+    /** It takes longer than Apache's clients wait for a queue lock, and less than for a send. */
+    @Test
     @Order(1)
+    void aSlowHandOverGoesUnnoticed() {
+        restartTheMaster("slow", Duration.ofMillis(1700));
+    }
+
+    @Test
+    @Order(2)
+    void aStalledHandOverLosesNoOneWayMessage() {
+        traffic.excuse(Excuse.Harm.NOTICED);
+        restartTheMaster("stalled", Duration.ofSeconds(6));
+    }
+
+    /** As the chart's rollout, which waits only for {@code /readyz}. */
+    private static void restartTheMaster(String step, Duration haltOfTheController) {
+        ServerProcess master = group.awaitWhole();
+        traffic.step(step);
+        group.controller().freeze();
+        master.process().terminate();
+        Stutter.pause(haltOfTheController);
+        group.controller().thaw();
+        ThreeNodes.expectSuccess(master.process());
+        group.awaitReady(master.start());
+        traffic.check();
+    }
+
+    @TestFactory
+    @Order(3)
     Stream<DynamicTest> clientsGoOnAfterEachFault() {
+        traffic.excuse(Excuse.Harm.NOTICED, Excuse.Harm.VANISHED);
+        traffic.step("faults");
         List<DynamicTest> faults =
                 List.of(
                         fault("the master is killed", FailoverIT::kill),
@@ -93,17 +127,15 @@ class FailoverIT {
     }
 
     @Test
-    @Order(2)
+    @Order(4)
     void nothingIsLostDoubledReorderedOrSkipped() {
-        clients.say("stop");
-
-        System.out.println(clients.end(SCENARIO));
+        Traffic.assertUnnoticed(traffic.finish(all -> true));
     }
 
     @Test
-    @Order(3)
+    @Order(5)
     void allLogsAreEqual() {
-        clients.close(); // renewed queue locks are records, too
+        traffic.close(); // renewed queue locks are records, too
         ServerProcess master = group.awaitWhole();
 
         for (ServerProcess broker : group.brokers()) {
@@ -114,7 +146,7 @@ class FailoverIT {
     }
 
     @Test
-    @Order(4)
+    @Order(6)
     void toolsOfRocketMqShowAndChangeTheGroup() {
         String namesrv = " -n " + group.nameServers();
         String controller = " -a " + group.controller().address();
@@ -239,7 +271,7 @@ class FailoverIT {
             long enough = acknowledged() + SENDS_OF_TWO_LEASES;
             Deadline.await(
                     () -> acknowledged() >= enough || !group.leadsAll(master.address()),
-                    () -> "no sends without a controller: " + clients);
+                    () -> "no sends without a controller");
             return acknowledged() >= enough;
         } finally {
             group.controller().start();
@@ -261,7 +293,7 @@ class FailoverIT {
                             old.address() + " is replaced",
                             isReplaced.or(it -> it.inSyncReplicas().size() == 1));
             if (isReplaced.test(state)) {
-                awaitNoted("acknowledged=", acknowledged() + SOME_SENDS);
+                awaitSome("acknowledgements", it -> it.acknowledgements(Way.SYNC));
             }
             return isReplaced.test(state);
         } finally {
@@ -269,18 +301,22 @@ class FailoverIT {
         }
     }
 
-    /** Waits until both groups have consumed messages that are sent from now on. */
+    /** Waits until a concurrent and an orderly group get messages. */
     private static void awaitTraffic() {
-        awaitNoted("consumed=", acknowledged() + SOME_SENDS);
+        awaitSome("concurrent deliveries", it -> it.arrivals(Way.SYNC, Way.PUSH));
+        awaitSome("orderly deliveries", it -> it.arrivals(Way.SELECTOR, Way.ORDERLY));
     }
 
     private static long acknowledged() {
-        return clients.lastNoted(SCENARIO, "acknowledged=");
+        return traffic.tallyOf(APACHE5).acknowledgements(Way.SYNC).count();
     }
 
-    private static void awaitNoted(String word, long least) {
+    private static void awaitSome(String what, Function<Tally, LongStream> times) {
+        long now = System.currentTimeMillis();
         Deadline.await(
-                () -> clients.lastNoted(SCENARIO, word) >= least,
-                () -> "not " + word + least + ": " + clients);
+                () ->
+                        times.apply(traffic.tallyOf(APACHE5)).filter(it -> it > now).count()
+                                >= SOME_SENDS,
+                () -> "no " + what);
     }
 }

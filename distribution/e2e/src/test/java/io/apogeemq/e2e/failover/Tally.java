@@ -300,6 +300,7 @@ final class Tally {
         messages.keySet().forEach(way -> table.countGaps(way, end));
         table.countMovedKeys(due);
         table.countOvertaken();
+        table.countReplaced();
         return table.cells;
     }
 
@@ -418,6 +419,19 @@ final class Tally {
                         sender.disorder++;
                         String what = message + " has moved to " + message.queue();
                         harm(sender, Harm.MOVED, before.begun, message.ended, what);
+                    }
+                }
+            }
+        }
+
+        /** So a message has left the log after its delivery. The SDK's places lack the queue. */
+        void countReplaced() {
+            Map<String, Sent> byPlace = new HashMap<>();
+            for (Delivery it : deliveries) {
+                if (it.message.way == Way.SELECTOR && it.place.matches(".*\\d@.*")) {
+                    Sent first = byPlace.computeIfAbsent(it.place, place -> it.message);
+                    if (!first.equals(it.message)) {
+                        at(it.group, it.millis).broken.add(it.message + " has replaced " + first);
                     }
                 }
             }

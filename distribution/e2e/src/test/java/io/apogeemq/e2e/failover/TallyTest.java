@@ -125,7 +125,7 @@ class TallyTest {
     }
 
     @Test
-    void aKeyThatMovesOrIsOvertakenIsOutOfOrder() {
+    void aKeyMustNotMoveAndItsMessagesKeepTheirOrderAndPlaces() {
         Tally tally =
                 tally(
                         EnumSet.of(Way.SELECTOR, Way.ORDERLY),
@@ -147,6 +147,10 @@ class TallyTest {
         assertEquals(
                 List.of("'selector 1 7' has moved to b/0"),
                 breaches(tally, it -> it.unexplained, excuse(0, 9000, Harm.NOTICED)));
+        tally.add("1600 got selector 1 13 orderly 1 b/0@0");
+        assertEquals(
+                "'selector 1 13' has replaced 'selector 1 7' of",
+                breaches(tally, it -> it.broken).get(1).replaceFirst(" [0-9:.]+$", ""));
     }
 
     @Test

@@ -2,15 +2,20 @@ package io.apogeemq.e2e.journey;
 
 import static io.apogeemq.e2e.failover.Excuse.Harm.NOTICED;
 import static io.apogeemq.e2e.failover.Excuse.Harm.VANISHED;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.apogeemq.common.TestSeed;
-import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.failover.Excuse;
 import io.apogeemq.e2e.failover.Stutter;
-import io.apogeemq.e2e.failover.ThreeNodes;
+import io.apogeemq.remoting.protocol.controller.ElectionReason;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -32,6 +37,7 @@ final class Stalls {
 
     private final Random random = new Random(TestSeed.get());
     private final BusyCluster cluster;
+    private int steps;
 
     Stalls(BusyCluster cluster) {
         this.cluster = cluster;
@@ -39,41 +45,57 @@ final class Stalls {
 
     /**
      * Plays a step that begins a hand-over. The stalls explain failed sends and repeats up to the step's
-     * end. They explain a lost one-way message only if it has met one of them.
+     * end. They explain a lost one-way message only if a master was given up as silent.
      */
     void step(String name, Runnable action) {
-        ThreeNodes nodes = cluster.nodes();
-        Map<String, Integer> before =
-                nodes.names().stream().collect(Collectors.toMap(it -> it, this::handOversOf));
-        int millis = random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS + 1);
+        Map<String, Long> logSizes =
+                cluster.nodes().names().stream()
+                        .collect(Collectors.toMap(it -> it, it -> logOf(it).length()));
+        // Few draws would hardly ever give the longest.
+        int millis =
+                steps++ % 2 == 0 ? LONGEST_MILLIS : random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
         Excuse excuse = cluster.traffic().excuse(NOTICED);
         cluster.step(
                 name,
                 () -> {
                     var stalls =
-                            CompletableFuture.runAsync(() -> stallBeside(awaitOne(before), millis));
+                            CompletableFuture.runAsync(
+                                    () -> stallBeside(awaitHandOver(logSizes), millis));
                     action.run();
                     stalls.join();
                 });
         excuse.end();
     }
 
-    private int handOversOf(String node) {
-        return cluster.nodes().logLines(node, "handing over the lead").size();
+    private File logOf(String node) {
+        return cluster.nodes().home(node).resolve("logs/node.log").toFile();
     }
 
-    private String awaitOne(Map<String, Integer> handOvers) {
+    /** A hand-over takes a fraction of a second, so this looks often, and only at the logs' new ends. */
+    private String awaitHandOver(Map<String, Long> logSizes) {
         return Awaitility.await("a hand-over")
                 .atMost(Duration.ofMinutes(5))
                 .pollInSameThread()
-                .pollInterval(Duration.ofMillis(50))
+                .pollInterval(Duration.ofMillis(5))
                 .until(
                         () ->
-                                handOvers.keySet().stream()
-                                        .filter(it -> handOversOf(it) > handOvers.get(it))
+                                logSizes.keySet().stream()
+                                        .filter(it -> handsOver(it, logSizes.get(it)))
                                         .findAny(),
-                        it -> it.isPresent())
+                        Optional::isPresent)
                 .orElseThrow();
+    }
+
+    private boolean handsOver(String node, long logSize) {
+        if (logOf(node).length() <= logSize) {
+            return false;
+        }
+        try (InputStream log = new FileInputStream(logOf(node))) {
+            log.skipNBytes(logSize);
+            return new String(log.readAllBytes(), ISO_8859_1).contains("handing over the lead");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void stallBeside(String handing, int firstMillis) {
@@ -83,13 +105,18 @@ final class Stalls {
     }
 
     private void stall(String handing, Duration time) {
-        List<OsProcess> others = cluster.nodes().processesBut(handing);
-        System.out.printf(
-                "%tT.%<tL all but %s halt for %d ms%n",
-                System.currentTimeMillis(), handing, time.toMillis());
+        long begun = System.currentTimeMillis();
         Excuse excuse = cluster.traffic().excuse(VANISHED);
-        Stutter.halt(others, time);
+        Stutter.halt(cluster.nodes().processesBut(handing), time);
         Stutter.pause(AFTERMATH);
-        excuse.end();
+        String since = "%tF %<tT".formatted(begun);
+        long failovers =
+                cluster.nodes().logLines(ElectionReason.MASTER_FAILED.text()).stream()
+                        .filter(it -> it.compareTo(since) > 0)
+                        .count();
+        excuse.endAt(failovers > 0 ? System.currentTimeMillis() : 0);
+        System.out.printf(
+                "%tT.%<tL all but %s halted for %d ms, with %d failovers%n",
+                begun, handing, time.toMillis(), failovers);
     }
 }
