@@ -100,7 +100,6 @@ class UpgradeIT {
         for (String node : members.subList(1, 3)) {
             cluster.step("back-" + node, () -> cluster.restart(node, old, log::evict));
         }
-        cluster.finish();
         log.assertIsKept();
     }
 }
