@@ -1,6 +1,7 @@
 package io.apogeemq.grpc.call;
 
 import io.apogeemq.grpc.cluster.Target;
+import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.remoting.protocol.pop.Receipt;
 import java.util.HashMap;
 import java.util.List;
@@ -33,11 +34,14 @@ public final class LastAnswers {
         this.charge = charge;
     }
 
-    /** @throws io.apogeemq.grpc.status.Refusal if the client has no memory left */
     public void put(Source source, Answer answer) {
-        charge.add(answer.bytes());
         remove(source);
-        answers.put(source, answer);
+        try {
+            charge.add(answer.bytes());
+            answers.put(source, answer);
+        } catch (Refusal noMemory) {
+            // Answers are rarely lost, so the delivery must go on without this.
+        }
     }
 
     public Optional<Answer> remove(Source source) {

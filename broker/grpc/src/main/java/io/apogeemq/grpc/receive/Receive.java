@@ -54,7 +54,7 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
     private Pop pop;
     private Target asked; // by the latest pop; null before the first
     private Delivery delivery; // null until there are messages
-    private LastAnswers.Source source; // null unless the gateway must notice a lost answer
+    private boolean remembersAnswer; // masters know the attempts of orderly groups
 
     public Receive(Call call, Responses<ReceiveMessageResponse> out, int maxMessageBytes) {
         this.call = call;
@@ -126,9 +126,8 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
     /** A push consumer has a receive open for each master. A simple consumer has one for all. */
     private CompletableFuture<Void> popQueues(SubscriptionGroupConfig group) {
         if (pop.isHeld()) {
-            if (!group.consumeMessageOrderly() && !pop.attemptId().isEmpty()) {
-                giveBackLostAnswer();
-            }
+            giveBackLostAnswer();
+            remembersAnswer = !group.consumeMessageOrderly() && !pop.attemptId().isEmpty();
             return popAtOne(group);
         }
         return call.route(topic())
@@ -140,14 +139,17 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
                                         : popAtAll(group, route));
     }
 
-    /** The master would renew its leases for hours. It knows only the attempts of orderly groups. */
+    /** The master would renew its leases for hours. */
     private void giveBackLostAnswer() {
-        source = new LastAnswers.Source(pop.group(), topic(), pop.brokerName());
         call.client()
                 .lastAnswers()
-                .remove(source)
+                .remove(source())
                 .filter(it -> it.attemptId().equals(pop.attemptId()))
                 .ifPresent(lost -> Leases.aside(call, pop).giveBack(lost));
+    }
+
+    private LastAnswers.Source source() {
+        return new LastAnswers.Source(pop.group(), topic(), pop.brokerName());
     }
 
     private CompletableFuture<Void> popAtAll(SubscriptionGroupConfig group, Route route) {
@@ -197,8 +199,8 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
             if (pop.isHeld()) {
                 call.client().borrowFrom(lender(from));
             }
-            if (source != null) {
-                call.client().lastAnswers().put(source, delivery.asAnswer());
+            if (remembersAnswer) {
+                call.client().lastAnswers().put(source(), delivery.asAnswer());
             }
             call.charge().add(answer.body().readableBytes());
             delivery.begin();
