@@ -298,12 +298,19 @@ public final class BrokerServer implements AutoCloseable {
 
     /**
      * Call before a planned {@link #close}. An elected master lets a slave take over, and passes the
-     * requests of its clients on to it. Blocks for four seconds at most.
+     * requests of its clients on to it. Blocks for four seconds at most, or for 20 while the controllers stall.
+     *
+     * @param hurry ends the wait for stalled controllers when it completes
      */
-    public void handOver() {
+    public void handOver(CompletableFuture<?> hurry) {
         if (isStarted && !closed.get()) {
-            roles.handOver();
+            roles.handOver(hurry);
         }
+    }
+
+    /** The same without a way to hurry it. */
+    public void handOver() {
+        handOver(new CompletableFuture<>());
     }
 
     /**

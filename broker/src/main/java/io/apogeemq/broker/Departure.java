@@ -169,7 +169,7 @@ public final class Departure implements AutoCloseable {
     /** Gives up the lead, and stays for clients as in a restart. The controllers still hear from the broker. */
     public void withdraw(CompletableFuture<?> hurry) {
         mayLead = false;
-        broker.handOver();
+        broker.handOver(hurry);
         broker.stay(hurry);
     }
 

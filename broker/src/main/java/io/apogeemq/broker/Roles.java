@@ -468,8 +468,8 @@ final class Roles implements AutoCloseable {
         elected.ifPresent(it -> it.keeper().resume());
     }
 
-    void handOver() {
-        elected.ifPresent(it -> it.keeper().handOver());
+    void handOver(CompletableFuture<?> hurry) {
+        elected.ifPresent(it -> it.keeper().handOver(hurry));
     }
 
     boolean isNeededByClients() {

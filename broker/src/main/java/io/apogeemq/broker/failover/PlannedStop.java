@@ -55,14 +55,16 @@ final class PlannedStop {
     }
 
     /** Begins the stop, and waits for {@link #endHandOver}. */
-    void begin(Runnable onBegun) {
+    void begin(Runnable onBegun, CompletableFuture<?> hurry) {
         var ended = new CompletableFuture<Void>();
         hadClients = broker.hasClients();
         handOver = Optional.of(ended);
         onBegun.run();
         Deadline usual = Deadline.after(HAND_OVER_TIMEOUT, clock);
         Deadline latest = Deadline.after(LONGEST_HAND_OVER, clock);
-        while (!ended.isDone() && (!usual.hasPassed() || isRecovering()) && !latest.hasPassed()) {
+        while (!ended.isDone()
+                && (!usual.hasPassed() || (isRecovering() && !hurry.isDone()))
+                && !latest.hasPassed()) {
             clock.awaitEnd(ended, STEP);
             allowForAStall();
         }

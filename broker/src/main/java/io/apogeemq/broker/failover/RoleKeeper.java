@@ -272,8 +272,8 @@ public final class RoleKeeper implements AutoCloseable {
     }
 
     /** Waits until another member leads, if one can. This broker is not elected again. */
-    public void handOver() {
-        stop.begin(this::wake);
+    public void handOver(CompletableFuture<?> hurry) {
+        stop.begin(this::wake, hurry);
     }
 
     /** Undoes {@link #handOver}: this broker can be in sync, and be elected. */

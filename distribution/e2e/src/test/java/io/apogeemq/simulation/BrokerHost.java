@@ -269,6 +269,10 @@ final class BrokerHost {
     }
 
     void stop(long downNanos) {
+        stop(downNanos, new CompletableFuture<>());
+    }
+
+    void stop(long downNanos, CompletableFuture<?> secondSignal) {
         BrokerServer running = broker;
         if (running != null) {
             mayLackMessages();
@@ -276,8 +280,8 @@ final class BrokerHost {
             process.run(
                     () -> {
                         if (handsOver) {
-                            running.handOver();
-                            running.stay(new CompletableFuture<>());
+                            running.handOver(secondSignal);
+                            running.stay(secondSignal);
                         }
                         running.close();
                         kill(downNanos);

@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -142,6 +143,19 @@ class RestartTest {
                     assertFalse(master.isDown() || cluster.isElected(master));
                     assertTrue(cluster.trySend(master).isPresent());
                     cluster.pass(30);
+                    assertTrue(master.isDown());
+                });
+    }
+
+    @Test
+    void aSecondSignalEndsTheWaitForStalledControllers() {
+        play(
+                (cluster, master) -> {
+                    cluster.send(master, 1);
+                    cluster.controllers.freezeLeader(30 * Timeline.SECOND);
+                    master.stop(ScriptedCluster.FOR_GOOD, CompletableFuture.completedFuture(null));
+                    cluster.pass(12);
+
                     assertTrue(master.isDown());
                 });
     }

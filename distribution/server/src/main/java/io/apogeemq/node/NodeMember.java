@@ -158,7 +158,7 @@ final class NodeMember {
         endDeparture();
         if (broker != null) {
             try (BrokerServer last = broker) {
-                last.handOver();
+                last.handOver(hurry);
                 last.stay(hurry);
                 released.complete(null);
                 clock.awaitEnd(node.allReleased(), HAND_OVER_TIME);

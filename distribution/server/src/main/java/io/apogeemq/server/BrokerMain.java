@@ -143,7 +143,7 @@ public final class BrokerMain implements ServerProgram {
                 .add(
                         () -> { // first of all in a stop
                             monitoring.beginStop();
-                            server.handOver();
+                            server.handOver(hurried);
                             server.stay(hurried);
                         });
         lines.addAll(ServerProgram.accessLine(values, AccessConfig.of(values).summary()));
