@@ -99,11 +99,10 @@ final class ElectedGroup implements AutoCloseable {
         return List.copyOf(brokers);
     }
 
-    /** The hosts of the controller and of the other brokers. */
-    List<Host> peersOf(ServerProcess broker) {
+    /** The controller and the other brokers. */
+    List<ServerProcess> othersThan(ServerProcess broker) {
         return Stream.concat(Stream.of(controller), brokers.stream())
                 .filter(server -> !server.equals(broker))
-                .map(ServerProcess::host)
                 .toList();
     }
 

@@ -16,6 +16,7 @@ import io.apogeemq.remoting.client.FaultyProxy;
 import io.apogeemq.remoting.server.TestPorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -146,7 +147,10 @@ class ExternalClientsIT {
                                 "the master is replaced",
                                 it -> !List.of("", old.address()).contains(it.masterAddress()))
                         .masterAddress();
-        clients.forEach(Traffic::check);
+        for (Traffic traffic : clients) {
+            traffic.playFor(Duration.ofSeconds(6)); // a check looks back so far
+            traffic.check();
+        }
 
         assertTrue(vipPorts.get(group.brokers().indexOf(group.brokerAt(successor))).accepted() > 0);
     }

@@ -4,6 +4,7 @@ import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
 import static io.apogeemq.e2e.failover.Application.APACHE4;
 import static io.apogeemq.e2e.failover.Application.APACHE5;
 import static io.apogeemq.e2e.failover.Application.OURS;
+import static io.apogeemq.e2e.failover.Application.TIMED;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -70,7 +71,7 @@ class FailoverIT {
         group = new ElectedGroup(FOLDER, network);
         group.awaitWhole();
         Site site = Site.open(Host.LOCAL, group.nameServers()).with(QUICK_LOCKS);
-        traffic = group.startTraffic("clients", site, APACHE4, APACHE5, OURS);
+        traffic = group.startTraffic("clients", site, APACHE4, APACHE5, OURS, TIMED);
     }
 
     @AfterAll
@@ -86,7 +87,7 @@ class FailoverIT {
     @Test
     @Order(1)
     void aSlowHandOverGoesUnnoticed() {
-        restartTheMaster("slow", Duration.ofMillis(1700));
+        restartTheMaster("slow", Duration.ofSeconds(1));
     }
 
     @Test
@@ -97,13 +98,13 @@ class FailoverIT {
     }
 
     /** As the chart's rollout, which waits only for {@code /readyz}. */
-    private static void restartTheMaster(String step, Duration haltOfTheController) {
+    private static void restartTheMaster(String step, Duration haltOfTheOthers) {
         ServerProcess master = group.awaitWhole();
         traffic.step(step);
-        group.controller().freeze();
+        var handOvers = new HandOvers<>(Map.of(master, master.folder().resolve("broker.log")));
         master.process().terminate();
-        Stutter.pause(haltOfTheController);
-        group.controller().thaw();
+        List<ServerProcess> others = group.othersThan(handOvers.awaitOne());
+        Stutter.halt(others.stream().map(ServerProcess::process).toList(), haltOfTheOthers);
         ThreeNodes.expectSuccess(master.process());
         group.awaitReady(master.start());
         traffic.check();
@@ -129,6 +130,7 @@ class FailoverIT {
     @Test
     @Order(4)
     void nothingIsLostDoubledReorderedOrSkipped() {
+        traffic.awaitSteady();
         Traffic.assertUnnoticed(traffic.finish(all -> true));
     }
 
@@ -232,7 +234,7 @@ class FailoverIT {
 
     private static boolean partition(ServerProcess master, Consumer<Host> cut) {
         assumePartitions();
-        group.peersOf(master).forEach(cut);
+        group.othersThan(master).forEach(it -> cut.accept(it.host()));
         return awaitSuccessor(master, network::heal);
     }
 

@@ -2,24 +2,17 @@ package io.apogeemq.e2e.journey;
 
 import static io.apogeemq.e2e.failover.Excuse.Harm.NOTICED;
 import static io.apogeemq.e2e.failover.Excuse.Harm.VANISHED;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.e2e.failover.Excuse;
+import io.apogeemq.e2e.failover.HandOvers;
 import io.apogeemq.e2e.failover.Stutter;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
-import java.io.File;
-import java.io.FileInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
 
 /**
  * Halts the other nodes just when one hands over a lead, as a starved machine does. They halt twice, for
@@ -48,9 +41,10 @@ final class Stalls {
      * end. They explain a lost one-way message only if a master was given up as silent.
      */
     void step(String name, Runnable action) {
-        Map<String, Long> logSizes =
-                cluster.nodes().names().stream()
-                        .collect(Collectors.toMap(it -> it, it -> logOf(it).length()));
+        var handOvers =
+                new HandOvers<>(
+                        cluster.nodes().names().stream()
+                                .collect(Collectors.toMap(it -> it, this::logOf)));
         // Few draws would hardly ever give the longest.
         int millis =
                 steps++ % 2 == 0 ? LONGEST_MILLIS : random.nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
@@ -60,42 +54,15 @@ final class Stalls {
                 () -> {
                     var stalls =
                             CompletableFuture.runAsync(
-                                    () -> stallBeside(awaitHandOver(logSizes), millis));
+                                    () -> stallBeside(handOvers.awaitOne(), millis));
                     action.run();
                     stalls.join();
                 });
         excuse.end();
     }
 
-    private File logOf(String node) {
-        return cluster.nodes().home(node).resolve("logs/node.log").toFile();
-    }
-
-    /** A hand-over takes a fraction of a second, so this looks often, and only at the logs' new ends. */
-    private String awaitHandOver(Map<String, Long> logSizes) {
-        return Awaitility.await("a hand-over")
-                .atMost(Duration.ofMinutes(5))
-                .pollInSameThread()
-                .pollInterval(Duration.ofMillis(5))
-                .until(
-                        () ->
-                                logSizes.keySet().stream()
-                                        .filter(it -> handsOver(it, logSizes.get(it)))
-                                        .findAny(),
-                        Optional::isPresent)
-                .orElseThrow();
-    }
-
-    private boolean handsOver(String node, long logSize) {
-        if (logOf(node).length() <= logSize) {
-            return false;
-        }
-        try (InputStream log = new FileInputStream(logOf(node))) {
-            log.skipNBytes(logSize);
-            return new String(log.readAllBytes(), ISO_8859_1).contains("handing over the lead");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private Path logOf(String node) {
+        return cluster.nodes().home(node).resolve("logs/node.log");
     }
 
     private void stallBeside(String handing, int firstMillis) {
