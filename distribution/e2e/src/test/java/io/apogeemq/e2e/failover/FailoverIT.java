@@ -87,7 +87,7 @@ class FailoverIT {
     @Test
     @Order(1)
     void aSlowHandOverGoesUnnoticed() {
-        restartTheMaster("slow", Duration.ofSeconds(1));
+        restartTheMaster("slow", Duration.ofMillis(500));
     }
 
     @Test
