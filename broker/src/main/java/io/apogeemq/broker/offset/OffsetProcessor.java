@@ -11,6 +11,7 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.ClientQuirk;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.offset.GetEarliestMsgStoretimeResponseHeader;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
@@ -75,7 +76,9 @@ public final class OffsetProcessor {
             if (!offsets.predecessor().answers(header, committed, reply)) {
                 answer(reply, committed);
             }
-        } else if (!header.setZeroIfNotFound()) {
+        } else if (!header.setZeroIfNotFound()
+                && !ClientQuirk.ALWAYS_REFUSES_OFFSET_ZERO.appliesTo(
+                        request.language(), Integer.toString(request.version()))) {
             reply.fail(
                     ResponseCode.QUERY_NOT_FOUND,
                     "Not found, do not set to zero, maybe this group boot first");

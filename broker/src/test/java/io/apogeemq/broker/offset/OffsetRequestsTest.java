@@ -9,6 +9,8 @@ import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.ForeignRequests;
+import io.apogeemq.remoting.command.LanguageCode;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetBody;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
@@ -62,6 +64,18 @@ class OffsetRequestsTest {
 
         assertEquals(ResponseCode.QUERY_NOT_FOUND, answer.code());
         assertEquals("Not found, do not set to zero, maybe this group boot first", answer.remark());
+    }
+
+    @Test
+    void startsAGroupOfJavasClient500AtZeroAlthoughItNeverAcceptsThat() {
+        var header = new QueryConsumerOffsetRequestHeader("G", "T", 0, false);
+
+        Answer answer =
+                broker.call(
+                        ForeignRequests.from(
+                                LanguageCode.JAVA, RequestCode.QUERY_CONSUMER_OFFSET, header));
+
+        assertEquals(0, answer.number("offset"));
     }
 
     /** Otherwise the client queries the end later and misses messages that arrive in between. */

@@ -12,6 +12,14 @@ import java.util.Set;
  */
 @SuppressWarnings("ImmutableEnumChecker") // the sets never change
 public enum ClientQuirk {
+    // The remoting client for Java.
+
+    /**
+     * Version 5.0.0, as in Spring's starter 2.2.3, always asks that a new group does not begin at offset 0. It would
+     * miss the messages that arrive while it starts, so it is answered like the other versions.
+     */
+    ALWAYS_REFUSES_OFFSET_ZERO(LanguageCode.JAVA, "413"), // that version's number in a frame
+
     // The remoting client for Go.
 
     /**
@@ -111,7 +119,7 @@ public enum ClientQuirk {
         return languages.contains(language);
     }
 
-    /** Whether this release of an SDK has the quirk. */
+    /** Whether this release of a client has the quirk. */
     public boolean appliesTo(LanguageCode language, String version) {
         return appliesTo(language) && (onlyVersion.isEmpty() || onlyVersion.equals(version));
     }

@@ -1,8 +1,9 @@
 package io.apogeemq.remoting.command;
 
 import io.netty.buffer.Unpooled;
+import java.util.Map;
 
-/** Requests as the clients of other languages send them. */
+/** Requests as the clients of other languages, and 5.0.0 of Java, send them. */
 public final class ForeignRequests {
     private ForeignRequests() {}
 
@@ -12,7 +13,8 @@ public final class ForeignRequests {
 
     public static RemotingCommand from(
             LanguageCode language, int code, CommandHeader header, byte[] body) {
-        int version = language == LanguageCode.CPP ? 63 : 317;
+        int version =
+                Map.of(LanguageCode.CPP, 63, LanguageCode.JAVA, 413).getOrDefault(language, 317);
         return new RemotingCommand(
                 code,
                 0,
