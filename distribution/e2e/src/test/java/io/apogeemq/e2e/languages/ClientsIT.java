@@ -36,6 +36,9 @@ class ClientsIT {
     static final String NAME_SERVERS_FOR_GO = NAME_SERVERS.replace("mq", "http://mq");
     static final String ENDPOINT = ThreeNodes.SHARED_NAME + ":8081";
 
+    /** It sends back all behind the first failure of a batch, so the last may need 32 retries to be seen. */
+    private static final String RETRIES_OF_CPP = "{retryMaxTimes: 64, retryPolicy: 1s}";
+
     private static final Map<String, String> PERMISSIVE = Map.of("tlsServerMode", "permissive");
     private static final String FOR_THE_ADMINISTRATOR =
             """
@@ -84,7 +87,11 @@ class ClientsIT {
         groupsByTopic.forEach(
                 (topic, group) -> {
                     topics.append("  " + topic + ": {queues: 2}\n");
-                    groups.append("  " + group + ": {retryMaxTimes: 16}\n");
+                    String retries =
+                            group.equals(RealClient.PYTHON_CPP.name())
+                                    ? RETRIES_OF_CPP
+                                    : "{retryMaxTimes: 16}";
+                    groups.append("  " + group + ": " + retries + "\n");
                     rights.addAll(List.of("Pub, Sub on Topic:" + topic, "Sub on Group:" + group));
                 });
         Files.writeString(folder.resolve("secret"), PASSWORD);
