@@ -7,7 +7,6 @@ import io.apogeemq.common.TestSeed;
 import io.apogeemq.e2e.failover.Excuse;
 import io.apogeemq.e2e.failover.HandOvers;
 import io.apogeemq.e2e.failover.Stutter;
-import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
@@ -38,7 +37,8 @@ final class Stalls {
 
     /**
      * Plays a step that begins a hand-over. The stalls explain failed sends and repeats up to the step's
-     * end. They explain a lost one-way message only if a master was given up as silent.
+     * end. They explain a lost one-way message only if it has met one of them, since a master without its
+     * slaves refuses sends.
      */
     void step(String name, Runnable action) {
         var handOvers =
@@ -72,18 +72,12 @@ final class Stalls {
     }
 
     private void stall(String handing, Duration time) {
-        long begun = System.currentTimeMillis();
+        System.out.printf(
+                "%tT.%<tL all but %s halt for %d ms%n",
+                System.currentTimeMillis(), handing, time.toMillis());
         Excuse excuse = cluster.traffic().excuse(VANISHED);
         Stutter.halt(cluster.nodes().processesBut(handing), time);
         Stutter.pause(AFTERMATH);
-        String since = "%tF %<tT".formatted(begun);
-        long failovers =
-                cluster.nodes().logLines(ElectionReason.MASTER_FAILED.text()).stream()
-                        .filter(it -> it.compareTo(since) > 0)
-                        .count();
-        excuse.endAt(failovers > 0 ? System.currentTimeMillis() : 0);
-        System.out.printf(
-                "%tT.%<tL all but %s halted for %d ms, with %d failovers%n",
-                begun, handing, time.toMillis(), failovers);
+        excuse.end();
     }
 }
