@@ -213,7 +213,7 @@ final class Divergence {
         return division.get().getInfo().isLeader();
     }
 
-    private long term() {
+    long term() {
         return division.get().getInfo().getCurrentTerm();
     }
 }

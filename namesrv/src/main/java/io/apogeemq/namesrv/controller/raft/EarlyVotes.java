@@ -26,13 +26,13 @@ import org.apache.ratis.util.ProtoUtils;
  * <p>It follows the rules of Raft: one vote in a term, and only for a log that is as new as its own. A vote and its
  * term go into Ratis' own file, so the member votes in that term only once, and refuses earlier leaders.
  *
- * <p>Threads: safe for any thread; waits for the disk.
+ * <p>Threads: any; waits for the disk. Call {@link #answer} within one of the {@link CallTurns}.
  */
 final class EarlyVotes {
     private static final long WAIT_FOR_LEADER_MILLIS = 3_000;
 
     private final Supplier<RaftServer.Division> division;
-    private long votedTerm = -1; // guarded by this
+    private long votedTerm = -1; // guarded by the turn
 
     EarlyVotes(Supplier<RaftServer.Division> division) {
         this.division = division;
@@ -46,7 +46,7 @@ final class EarlyVotes {
     }
 
     /** Ratis answers, unless this member is joining, has missed a change, or has cast its vote here. */
-    synchronized RequestVoteReplyProto answer(RequestVoteRequestProto vote) throws IOException {
+    RequestVoteReplyProto answer(RequestVoteRequestProto vote) throws IOException {
         RaftServer.Division self = division.get();
         long term = vote.getCandidateTerm();
         if (!isJoining() && !hasMissedAdding(vote) && (vote.getPreVote() || term != votedTerm)) {
@@ -132,9 +132,8 @@ final class EarlyVotes {
         RaftPeerId candidate = candidateOf(vote);
         synchronized (self) { // as Ratis does when it stores a leader's term
             if (self.getInfo().getCurrentTerm() != term
-                    || !candidate.equals(self.getInfo().getLeaderId())
-                    || compareLogs(vote) < 0) {
-                return false; // a leader has called meanwhile, or this member has won
+                    || !candidate.equals(self.getInfo().getLeaderId())) {
+                return false; // this member has stood for election meanwhile
             }
             self.getRaftLog().persistMetadata(RaftStorageMetadata.valueOf(term, candidate));
             return true;

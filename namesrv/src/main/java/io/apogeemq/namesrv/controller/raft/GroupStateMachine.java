@@ -52,6 +52,7 @@ final class GroupStateMachine extends BaseStateMachine {
     private volatile ControllerState state = ControllerState.EMPTY;
     private volatile History history = History.EMPTY;
     private volatile boolean mayHaveSnapshot;
+    private volatile CompletableFuture<Void> loaded = CompletableFuture.completedFuture(null);
 
     // Set before the member joins its group.
     private volatile Newcomer newcomer;
@@ -92,6 +93,7 @@ final class GroupStateMachine extends BaseStateMachine {
     @Override
     public void pause() {
         mayHaveSnapshot = true; // Ratis drops the log before it has the new one loaded
+        loaded = new CompletableFuture<>();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
@@ -99,6 +101,12 @@ final class GroupStateMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         getLifeCycle().startAndTransition(this::load, IOException.class);
+        loaded.complete(null);
+    }
+
+    /** Completes when the last snapshot of a leader is in use. If that fails, Ratis stops. */
+    CompletableFuture<Void> loaded() {
+        return loaded;
     }
 
     private void load() throws IOException {

@@ -14,7 +14,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -68,8 +67,9 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     private final Divergence divergence;
     private final MemberChanges changes;
     private final Departure departure;
+    private final GroupStateMachine machine;
     private final LogThrottle foreign = new LogThrottle(Duration.ofMinutes(1), Clock.SYSTEM);
-    private final AtomicBoolean isAppending = new AtomicBoolean();
+    private final CallTurns turns = new CallTurns();
     private volatile RaftServer server; // null: not started, or closed
     private volatile boolean isDismissed;
 
@@ -86,7 +86,8 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             Candidates candidates,
             Divergence divergence,
             MemberChanges changes,
-            Departure departure) {
+            Departure departure,
+            GroupStateMachine machine) {
         this.calls = calls;
         this.config = config;
         this.appends = appends;
@@ -100,6 +101,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         this.divergence = divergence;
         this.changes = changes;
         this.departure = departure;
+        this.machine = machine;
     }
 
     /** How Ratis finds this link: it creates an object of this class by its name. */
@@ -205,46 +207,55 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             case VOTE -> {
                 var vote = RequestVoteRequestProto.parseFrom(body);
                 requireAddressee(vote.getServerRequest());
-                if (!mayVote(vote, header.isNewcomer()) || !maySupport(vote)) {
-                    throw new RequestRefused(
-                            ResponseCode.SYSTEM_BUSY,
-                            "a member that may have lost its data has no vote");
-                }
-                if (candidates.wasServed() && divergence.contradicts(header.history())) {
-                    throw new RequestRefused(
-                            ResponseCode.SYSTEM_BUSY,
-                            "the candidate lacks decisions that are in use");
-                }
-                yield done(earlyVotes.answer(vote));
+                yield turns.take(() -> done(judge(vote, header)));
             }
             case APPEND -> {
                 var append = AppendEntriesRequestProto.parseFrom(body);
                 admit(append.getServerRequest(), append.getLeaderTerm());
                 candidates.heard(append);
                 newcomer.onAppend(append);
-                yield append(receiver, append)
+                yield (needsTurn(append)
+                                ? turns.take(() -> append(receiver, append))
+                                : append(receiver, append))
                         .whenComplete((reply, failure) -> departure.followLog())
                         .thenApply(MessageLite::toByteArray);
             }
             case SNAPSHOT -> {
                 var snapshot = InstallSnapshotRequestProto.parseFrom(body);
                 admit(snapshot.getServerRequest(), snapshot.getLeaderTerm());
-                yield done(receiver.installSnapshot(members.corrected(snapshot)))
+                yield turns.take(() -> install(receiver, snapshot))
                         .whenComplete((reply, failure) -> departure.followLog());
             }
             case START_ELECTION -> {
                 var start = StartLeaderElectionRequestProto.parseFrom(body);
                 requireAddressee(start.getServerRequest());
-                yield done(receiver.startLeaderElection(start));
+                yield turns.take(() -> done(receiver.startLeaderElection(start)));
             }
             case COMPARE -> divergence.compare(body);
         };
     }
 
+    private RequestVoteReplyProto judge(
+            RequestVoteRequestProto vote, RaftMessageRequestHeader header) throws IOException {
+        if (!mayVote(vote, header.isNewcomer()) || !maySupport(vote)) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_BUSY, "a member that may have lost its data has no vote");
+        }
+        if (candidates.wasServed() && divergence.contradicts(header.history())) {
+            throw new RequestRefused(
+                    ResponseCode.SYSTEM_BUSY, "the candidate lacks decisions that are in use");
+        }
+        return earlyVotes.answer(vote);
+    }
+
     /**
-     * Takes entries of one call at a time. Ratis would queue repeats behind a hung disk without a limit, and takes any
-     * entries for a repeat that begin at the same index, even those of another leader.
+     * Heartbeats pass a slow flush, since leases wait for them. One of a later term must not, because it could commit an
+     * entry that the earlier call is about to replace.
      */
+    private boolean needsTurn(AppendEntriesRequestProto request) {
+        return request.getEntriesCount() > 0 || request.getLeaderTerm() > divergence.term();
+    }
+
     private CompletableFuture<AppendEntriesReplyProto> append(
             RaftServer receiver, AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() == 0) {
@@ -256,24 +267,23 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
                                     .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
                                     .build());
         }
-        if (!isAppending.compareAndSet(false, true)) {
-            throw new RequestRefused(
-                    ResponseCode.SYSTEM_BUSY, "earlier entries are not flushed yet");
-        }
-        try {
-            return receiver.appendEntriesAsync(request)
-                    .thenApply(
-                            reply -> {
-                                if (reply.getResult() == AppendResult.SUCCESS) {
-                                    members.restore(request.getEntries(0).getIndex());
-                                }
-                                return reply;
-                            })
-                    .whenComplete((reply, failure) -> isAppending.set(false));
-        } catch (IOException | RuntimeException e) {
-            isAppending.set(false);
-            throw e;
-        }
+        return receiver.appendEntriesAsync(request)
+                .thenApply(
+                        reply -> {
+                            if (reply.getResult() == AppendResult.SUCCESS) {
+                                members.restore(request.getEntries(0).getIndex());
+                            }
+                            return reply;
+                        });
+    }
+
+    /** Until the snapshot is loaded, Ratis would judge candidates by the one before. */
+    private CompletableFuture<byte[]> install(
+            RaftServer receiver, InstallSnapshotRequestProto request) throws IOException {
+        InstallSnapshotReplyProto reply = receiver.installSnapshot(members.corrected(request));
+        return reply.getResult() == InstallSnapshotResult.SUCCESS
+                ? machine.loaded().thenApply(any -> reply.toByteArray())
+                : done(reply);
     }
 
     /** Ratis does not check this, and would even answer its own calls after machines have swapped addresses. */
@@ -323,10 +333,9 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        // Meanwhile Ratis may count former members. A hand-over has no pre-vote, and must not fail.
-        if (request.getPreVote() && isAppending.get()) {
-            throw new IOException("this controller still writes a leader's entries");
-        }
+        // Ratis reads the log and the members anew after the pre-vote, and then admits no earlier
+        // leader.
+        turns.awaitEarlier(calls.timeout());
         if (!maySupport(request)) {
             throw new IOException("this controller waits for one that leads or has newer data");
         }

@@ -139,7 +139,8 @@ public final class RaftNode implements Consensus {
                             candidates,
                             divergence,
                             changes,
-                            departure);
+                            departure,
+                            machine);
             this.server = newServer(Roster.peers(firstMembers(others)));
             this.timeoutProblem = RatisSettings.useTimeout(awaitDivision(), calls::electionMillis);
         } catch (IOException e) {

@@ -79,11 +79,7 @@ class LoggedMembersTest extends RaftGroupFixture {
         var link = self.getRaftServer().getServerRpc();
 
         assertMentions(
-                "still writes", assertThrows(IOException.class, () -> link.requestVote(vote)));
-        var ofHandOver = vote.toBuilder().setPreVote(false).setCandidateTerm(3).build();
-        await().atMost(LONG)
-                .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> link.requestVote(ofHandOver).getTerm() >= 3);
+                "has not finished", assertThrows(IOException.class, () -> link.requestVote(vote)));
 
         follower.holdFlushesWhile(() -> false);
         heard.join();

@@ -9,6 +9,7 @@ import io.apogeemq.namesrv.controller.model.Decision;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -42,10 +44,16 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.ProtoUtils;
 
 /** A member of a Raft group with its own port, client and threads. */
 final class RaftMember implements AutoCloseable {
+    /** Sends a call at any time, and any number of times. The first answer counts. */
+    interface Carrier {
+        void carry(String to, RemotingCommand request, Runnable send);
+    }
+
     private final EventLoops loops = new EventLoops("io", 1, EventLoops.Transport.NIO);
     private final BoundedExecutor executor = new BoundedExecutor("raft", 4, 256);
     private final RemotingClient client;
@@ -57,7 +65,7 @@ final class RaftMember implements AutoCloseable {
     private final AtomicLong skippedNanos = new AtomicLong();
     private volatile boolean isMute;
     private volatile boolean isCutOff;
-    private volatile LongSupplier callMillis = () -> 0;
+    private volatile Carrier carrier = (to, request, send) -> send.run();
     private volatile long flushMillis;
     private volatile BooleanSupplier holdsFlushes = () -> false;
     private volatile Predicate<String> losesCall = address -> false;
@@ -151,7 +159,21 @@ final class RaftMember implements AutoCloseable {
 
     /** Each of its calls takes this much longer. */
     void delayCalls(LongSupplier millis) {
-        callMillis = millis;
+        carrier =
+                (to, request, send) -> {
+                    long delay = millis.getAsLong();
+                    if (delay == 0) {
+                        send.run();
+                    } else {
+                        CompletableFuture.delayedExecutor(
+                                        delay, TimeUnit.MILLISECONDS, Runnable::run)
+                                .execute(send);
+                    }
+                };
+    }
+
+    void carryCallsBy(Carrier other) {
+        carrier = other;
     }
 
     /** Each flush of its log or of a vote takes this long, also one that has begun. */
@@ -208,12 +230,12 @@ final class RaftMember implements AutoCloseable {
     }
 
     /** Delivers a call in the name of a leader, through this member's port. */
-    void hear(String leader, AppendEntriesRequestProto.Builder append) {
-        deliver(RaftCall.APPEND, append.setServerRequest(from(leader)).build().toByteArray());
+    Response hear(String leader, AppendEntriesRequestProto.Builder append) {
+        return deliver(RaftCall.APPEND, append.setServerRequest(from(leader))).join();
     }
 
-    void hear(String leader, InstallSnapshotRequestProto.Builder snapshot) {
-        deliver(RaftCall.SNAPSHOT, snapshot.setServerRequest(from(leader)).build().toByteArray());
+    Response hear(String leader, InstallSnapshotRequestProto.Builder snapshot) {
+        return deliver(RaftCall.SNAPSHOT, snapshot.setServerRequest(from(leader))).join();
     }
 
     RaftRpcRequestProto.Builder from(String caller) {
@@ -225,12 +247,13 @@ final class RaftMember implements AutoCloseable {
                         ProtoUtils.toRaftGroupIdProtoBuilder(self.getMemberId().getGroupId()));
     }
 
-    private void deliver(RaftCall call, byte[] body) {
+    CompletableFuture<Response> deliver(RaftCall call, MessageLite.Builder body) {
         var header = new RaftMessageRequestHeader(call.name(), false, "", "");
-        var request = RemotingCommand.request(RequestCode.RAFT_MESSAGE, header, body);
-        client.call(node.division().getPeer().getAddress(), request, RaftGroupFixture.LONG)
-                .join()
-                .release();
+        var request =
+                RemotingCommand.request(
+                        RequestCode.RAFT_MESSAGE, header, body.build().toByteArray());
+        return client.call(node.division().getPeer().getAddress(), request, RaftGroupFixture.LONG)
+                .thenApply(Response::take);
     }
 
     /** Calls fail in both directions. */
@@ -264,20 +287,29 @@ final class RaftMember implements AutoCloseable {
         @Override
         public CompletableFuture<RemotingCommand> call(
                 String address, RemotingCommand request, Duration timeout) {
-            long delay = callMillis.getAsLong();
-            if (delay == 0) {
-                return callNow(address, request, timeout);
-            }
             var answer = new CompletableFuture<RemotingCommand>();
             Runnable call =
                     () ->
-                            callNow(address, request, timeout)
+                            callNow(address, copyOf(request), timeout)
                                     .whenComplete(
                                             (response, failure) ->
                                                     settle(answer, response, failure));
-            CompletableFuture.delayedExecutor(delay, TimeUnit.MILLISECONDS, Runnable::run)
-                    .execute(call);
-            return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            var isSent = new AtomicBoolean();
+            carrier.carry(
+                    address,
+                    request,
+                    () -> {
+                        isSent.set(true);
+                        call.run();
+                    });
+            return isSent.get()
+                    ? answer
+                    : answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        }
+
+        /** A command can be sent only once. */
+        private static RemotingCommand copyOf(RemotingCommand request) {
+            return request.withBody(request.body().retainedDuplicate());
         }
 
         private static void settle(

@@ -1,0 +1,56 @@
+package io.apogeemq.namesrv.controller.raft;
+
+import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.remoting.code.ResponseCode;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lets a member handle one call at a time, as the proof of Raft assumes. Ratis checks a call under its lock, but logs the
+ * entries later on other threads. So it could acknowledge an entry, and also vote for a candidate that lacks it.
+ *
+ * <p>A call that overlaps another is refused, because a queue would grow without a limit behind a hung disk.
+ * No turn may include a call to another member.
+ *
+ * <p>Threads: safe for any thread that does not hold Ratis' lock.
+ */
+final class CallTurns {
+    private static final String BUSY = "this controller has not finished an earlier call";
+
+    /** Its future completes when all that it has changed is flushed. */
+    interface Call<T> {
+        CompletableFuture<T> begin() throws IOException;
+    }
+
+    private final Semaphore turn = new Semaphore(1);
+
+    /** The turn is free again before the result completes, so the caller's next call finds it free. */
+    <T> CompletableFuture<T> take(Call<T> call) throws IOException {
+        if (!turn.tryAcquire()) {
+            throw new RequestRefused(ResponseCode.SYSTEM_BUSY, BUSY);
+        }
+        try {
+            return call.begin().whenComplete((result, failure) -> turn.release());
+        } catch (IOException | RuntimeException e) {
+            turn.release();
+            throw e;
+        }
+    }
+
+    /** Returns when the calls that began before have ended. */
+    void awaitEarlier(Duration patience) throws IOException {
+        try {
+            if (!turn.tryAcquire(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new IOException(BUSY);
+            }
+            turn.release();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException(BUSY);
+        }
+    }
+}
