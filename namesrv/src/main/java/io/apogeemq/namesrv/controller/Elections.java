@@ -318,9 +318,24 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
             }
         }
         return confirmed(
-                run(
-                        group,
-                        it -> Verdict.of(it.named(wanted, allowsUnclean.getAsBoolean(), stopped))));
+                        run(
+                                group,
+                                it ->
+                                        Verdict.of(
+                                                it.named(
+                                                        wanted,
+                                                        allowsUnclean.getAsBoolean(),
+                                                        stopped))))
+                .thenApply(answer -> successIfLeading(answer, group, wanted));
+    }
+
+    /** The hand-over may have ended after the wait for it, or the tool has repeated its request. */
+    private Answer successIfLeading(Answer answer, BrokerGroup group, long wanted) {
+        return answer.code() == ResponseCode.CONTROLLER_MASTER_STILL_EXIST
+                        && isMaster(group, wanted)
+                        && !heartbeats.isFirstAwaited(group.name(), wanted) // it is restarting
+                ? new Answer(ResponseCode.SUCCESS, "", answer.group())
+                : answer;
     }
 
     /** Lets a running master finish its sends first, so that its clients notice nothing. Not every master can. */

@@ -238,6 +238,9 @@ class ControllerServerTest {
         assertEquals(ResponseCode.CONTROLLER_MASTER_STILL_EXIST, two.elect().code());
         Response chosen = one.elect(2, true);
         assertEquals(ResponseCode.SUCCESS, chosen.code(), chosen.remark());
+        Response late = one.elect(2, true); // as if the hand-over had overtaken the request
+        assertEquals(ResponseCode.SUCCESS, late.code(), late.remark());
+        assertEquals(chosen.master(), late.master());
         assertEquals(2, chosen.master().masterBrokerId());
 
         assertEquals(ResponseCode.CONTROLLER_INVALID_CLEAN_BROKER_METADATA, clean("1", false));

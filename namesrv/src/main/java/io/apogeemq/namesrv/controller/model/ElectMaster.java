@@ -206,6 +206,15 @@ public record ElectMaster(
                     + brokerName
                     + "', but its brokers had one; choose it with electMaster";
         }
+        boolean canOtherLead =
+                ready(members).stream().anyMatch(it -> group.inSync().contains(it.id()));
+        if (wanted != BrokerGroup.NO_BROKER && canOtherLead) {
+            return "broker id "
+                    + wanted
+                    + (group.inSync().contains(wanted)
+                            ? " is down, starts or stops; try again once it runs"
+                            : " is not in sync, so it may lack messages; try again once getSyncStateSet lists it as in sync");
+        }
         return "no member of the in-sync set "
                 + group.inSync()
                 + " of '"

@@ -113,6 +113,19 @@ class ElectionTest {
     }
 
     @Test
+    void nobodyIsToldToRemoveMembersWhileOneInSyncIsAlive() {
+        ControllerState state = inSync(3).apply(Brokers.change(inSync(3), ids(1, 2))).state();
+
+        assertEquals(
+                "broker id 3 is not in sync, so it may lack messages; try again once getSyncStateSet lists it as in sync",
+                state.apply(name(3, live(1, 2, 3))).answer().remark());
+        assertEquals(
+                "broker id 2 is down, starts or stops; try again once it runs",
+                state.apply(name(2, live(1, 3))).answer().remark());
+        assertTrue(state.apply(name(3, live(3))).answer().remark().contains("cleanBrokerMetadata"));
+    }
+
+    @Test
     void anOperatorCanRemoveLostBrokersAndChooseAnother() {
         ControllerState state = inSync(3).apply(Brokers.change(inSync(3), ids(1, 2))).state();
         ControllerState left =
