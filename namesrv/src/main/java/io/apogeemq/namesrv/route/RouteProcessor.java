@@ -115,7 +115,8 @@ public final class RouteProcessor implements RequestProcessor {
         RouteRules current = rules.get();
         requireTimeToRegister(current);
         RouteSnapshot snapshot = routes.snapshot().showing(addresses);
-        Optional<TopicPlacement> topic = snapshot.topics().find(header.topic());
+        Optional<TopicPlacement> topic =
+                snapshot.topics().find(header.topic()).map(snapshot::withWayForRetries);
         boolean isStandard =
                 header.acceptStandardJsonOnly()
                         || request.version() >= FIRST_VERSION_WITH_STANDARD_JSON;

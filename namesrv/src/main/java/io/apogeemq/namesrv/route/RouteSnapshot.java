@@ -1,5 +1,7 @@
 package io.apogeemq.namesrv.route;
 
+import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.QueueData;
@@ -140,6 +142,27 @@ final class RouteSnapshot {
         Map<String, BrokerData> brokers = new HashMap<>();
         groups.forEach((name, forms) -> brokers.put(name, forms.with(addresses).group().data()));
         return new ClusterInfo(brokers, clusters());
+    }
+
+    /**
+     * Opens a retry topic that {@code wipeWritePerm} has closed on all its masters. Apache's orderly consumers give a
+     * message up by a send to it, and would otherwise never get past that message.
+     */
+    TopicPlacement withWayForRetries(TopicPlacement topic) {
+        if (!TopicName.isRetry(topic.topic())) {
+            return topic;
+        }
+        TopicPlacement opened = topic;
+        for (int i = 0; i < topic.brokerCount(); i++) {
+            TopicOnBroker placed = topic.broker(i);
+            if (requireGroup(placed.brokerName()).hasMaster()) {
+                if (QueuePermission.isWritable(placed.queues().perm())) {
+                    return topic;
+                }
+                opened = opened.with(placed.closedForWriting(false));
+            }
+        }
+        return opened;
     }
 
     TopicRouteData route(TopicPlacement topic, RouteView view) {

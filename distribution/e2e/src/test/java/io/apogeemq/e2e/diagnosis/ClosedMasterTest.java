@@ -82,6 +82,20 @@ class ClosedMasterTest {
         awaitWritable("a", "b");
     }
 
+    /** Apache's orderly consumers give a message up by a send to their retry topic, and so need its route. */
+    @Test
+    void wipingTheWritePermissionLeavesARetryTopicThatNobodyElseTakes() {
+        patient.operate("updateBrokerConfig -c Cluster -k brokerPermission -v 6");
+        patient.operate("wipeWritePerm -b a");
+        assertEquals(List.of("a"), writable());
+
+        patient.createTopic(RETRIES, 1, "b");
+        awaitWritable("b");
+
+        patient.operate("wipeWritePerm -b b");
+        assertEquals(List.of("a", "b"), writable());
+    }
+
     @Test
     void besideAnOpenMasterItTakesDeadLettersAndTheRetriesOfGoAndCpp() {
         patient.createTopic(RETRIES, 1, "b");
