@@ -760,6 +760,10 @@ public sealed class ConsumeQueue permits BatchQueue {
         }
     }
 
+    boolean isDeleted() {
+        return deleted;
+    }
+
     /** Deletes the files; readers then find nothing. */
     void delete() throws IOException {
         lock.lock();

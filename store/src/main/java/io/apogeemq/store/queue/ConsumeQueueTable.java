@@ -239,6 +239,7 @@ public final class ConsumeQueueTable implements DerivedStore {
             topics.computeIfPresent(topic, (name, all) -> without(all, queue));
             delete(queue);
         }
+        tails.forgetDeleted();
     }
 
     /** A damaged entry counts as kept. Reading restores it, which shows whether it is. */
@@ -601,6 +602,7 @@ public final class ConsumeQueueTable implements DerivedStore {
                 delete(queue);
             }
         }
+        tails.forgetDeleted();
         files.deleteTree(layout.extensionDir(topic));
         if (batchTopics.remove(topic)) {
             files.deleteTree(layout.batchConsumeQueueDir(topic));

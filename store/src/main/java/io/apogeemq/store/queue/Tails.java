@@ -44,6 +44,11 @@ final class Tails {
         oldestFirst.add(queue);
     }
 
+    /** O(number of tails). */
+    void forgetDeleted() {
+        oldestFirst.removeIf(ConsumeQueue::isDeleted);
+    }
+
     /** Updates the total size. */
     void resized(long byBytes) {
         bytes.addAndGet(byBytes);

@@ -2,6 +2,7 @@ package io.apogeemq.store.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.Clock;
@@ -10,12 +11,15 @@ import io.apogeemq.store.dispatch.LogReplay;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many queues that share memory, files and the time for forcing. */
 class ConsumeQueueTableTest {
@@ -167,6 +171,25 @@ class ConsumeQueueTableTest {
                     assertEquals((i * QUEUES + queueId) * 100L, entries.physicalOffset(i));
                 }
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsNothingOfADeletedQueue(boolean hasTopicNewerMessages) throws IOException {
+        try (ConsumeQueueTable table = table()) {
+            table.forAdding(null, "t", 0).add(0, 0, (int) RECORD_BYTES, 0);
+            var deleted = new WeakReference<>(table.find("t", 0).orElseThrow());
+            if (hasTopicNewerMessages) {
+                table.forAdding(null, "t", 1).add(0, RECORD_BYTES, (int) RECORD_BYTES, 0);
+            }
+            table.forceProgress(2 * RECORD_BYTES);
+
+            table.deleteTopicBelow("t", RECORD_BYTES);
+            table.forceProgress(2 * RECORD_BYTES);
+
+            System.gc();
+            assertNull(deleted.get());
         }
     }
 
