@@ -116,7 +116,7 @@ final class IndexCheck implements DerivedCheck {
         } catch (IOException e) {
             damaged(view.path(), "read error: " + e.getMessage());
         }
-        if (matched < wanted.length && !isDamaged) {
+        if (matched < wanted.length && !isDamaged && physicalOffset >= source.logMin()) {
             lacks(record);
         }
         return Accepted.NOTHING_TO_DO;

@@ -73,7 +73,7 @@ final class LightQueueCheck implements DerivedCheck {
         if (walk == null
                 || record.physicalOffset() >= completeBelow
                 || record.lightPlaces().isEmpty()
-                || source.isDeleted(record.topic(), record.physicalOffset())) {
+                || source.isGone(record.topic(), record.physicalOffset())) {
             return Accepted.NOTHING_TO_DO;
         }
         Set<LightQueues.Place> entered = new HashSet<>();

@@ -91,13 +91,12 @@ final class QueueCheck implements DerivedCheck {
                         && SafePath.isPlainName(record.topic());
         if (scanner.isQueued() && !isPossible) {
             reportUnqueued(record);
-        } else if (scanner.isQueued()
-                && !source.isDeleted(record.topic(), scanner.physicalOffset())) {
+        } else if (scanner.isQueued() && !source.isGone(record.topic(), scanner.physicalOffset())) {
             QueueTally tally = tally(record.topic(), scanner.queueId());
             if (scanner.isInnerBatch()) {
                 batchTopics.add(record.topic());
             } else if (!batchTopics.contains(record.topic())) {
-                tally.record(scanner.queueOffset(), scanner.physicalOffset());
+                tally.record(scanner.queueOffset(), scanner.physicalOffset(), source.logMin());
                 compare(tally, record);
             }
         }
@@ -144,7 +143,7 @@ final class QueueCheck implements DerivedCheck {
                     hasEntry
                             ? problemOf(tally, record, window(tally, view.get(), queueOffset))
                             : "it has no entry for the record";
-            if (!problem.isEmpty()) {
+            if (!problem.isEmpty() && !source.isGone(tally.topic(), scanner.physicalOffset())) {
                 if (hasEntry) {
                     view.get().restore(queueOffset);
                 }
@@ -157,7 +156,9 @@ final class QueueCheck implements DerivedCheck {
                 tally.problem(kind, queueOffset, 1, scanner.physicalOffset(), problem);
             }
         } catch (IOException e) {
-            leave(tally, queueOffset, e);
+            if (!source.isGone(tally.topic(), scanner.physicalOffset())) {
+                leave(tally, queueOffset, e);
+            }
         }
     }
 
@@ -289,7 +290,10 @@ final class QueueCheck implements DerivedCheck {
         try {
             hasMore = !unreadable.contains(swept) && sweep(swept.view().orElseThrow());
         } catch (IOException e) {
-            leave(swept, at, e);
+            hasMore = passExpired();
+            if (!hasMore) {
+                leave(swept, at, e);
+            }
         }
         if (!hasMore) {
             swept.endRun();
@@ -310,6 +314,9 @@ final class QueueCheck implements DerivedCheck {
             return false;
         }
         view.read(at, sweepWindow);
+        if (passExpired()) {
+            return true;
+        }
         long end = at + sweepWindow.count();
         if (at < swept.first()) {
             end = Math.min(end, swept.first());
@@ -321,16 +328,22 @@ final class QueueCheck implements DerivedCheck {
         return hasEntries;
     }
 
+    /** Returns whether retention has overtaken the second pass. */
+    private boolean passExpired() {
+        long before = at;
+        at = Math.max(at, swept.view().orElseThrow().minOffset());
+        return at > before;
+    }
+
     /** Checks an entry for which the log has no record of this queue. */
     private void checkStray(int i) throws IOException {
         long physicalOffset = sweepWindow.physicalOffset(i);
         boolean isAtRest = source.limit() == Long.MAX_VALUE;
-        boolean isExpired = physicalOffset < Math.max(source.logMin(), log.first());
         if (!sweepWindow.hasMessage(i)
-                || isExpired
+                || physicalOffset < log.first()
                 || physicalOffset >= logEnd && !isAtRest
-                || source.isDeleted(swept.topic(), physicalOffset)
-                || mayShareRecords() && physicalOffset < logEnd && log.isRecord(physicalOffset)) {
+                || mayShareRecords() && physicalOffset < logEnd && log.isRecord(physicalOffset)
+                || source.isGone(swept.topic(), physicalOffset)) {
             return;
         }
         boolean wasClosed = source.queuesMayEndBelow() == Long.MAX_VALUE;

@@ -20,6 +20,7 @@ final class QueueTally {
     // queue offsets of the records: the first one, and behind the last
     private long first = Long.MAX_VALUE;
     private long next = -1;
+    private long lastPhysicalOffset;
 
     private FindingKind runKind; // null: no run
     private long runFrom;
@@ -71,8 +72,11 @@ final class QueueTally {
     }
 
     /** Adds a record, and reports missing and duplicate queue offsets. */
-    void record(long queueOffset, long physicalOffset) {
-        if (next >= 0 && queueOffset > next) {
+    void record(long queueOffset, long physicalOffset, long logMin) {
+        if (queueOffset > next && lastPhysicalOffset < logMin) {
+            first = queueOffset; // the records between may have expired, which the second pass
+            // checks
+        } else if (next >= 0 && queueOffset > next) {
             problem(
                     FindingKind.MESSAGE_LOST,
                     next,
@@ -89,6 +93,7 @@ final class QueueTally {
         }
         first = Math.min(first, queueOffset);
         next = Math.max(next, queueOffset + 1);
+        lastPhysicalOffset = physicalOffset;
     }
 
     /** Adds a problem to the current run, or starts a new one. */

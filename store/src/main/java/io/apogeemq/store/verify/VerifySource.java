@@ -31,6 +31,14 @@ interface VerifySource {
     /** Whether the queues of a topic were deleted after this record. */
     boolean isDeleted(String topic, long physicalOffset);
 
+    /**
+     * Whether a record has expired or was deleted with its topic. In an open store that can happen at any moment, so ask
+     * after its entries were read.
+     */
+    default boolean isGone(String topic, long physicalOffset) {
+        return physicalOffset < logMin() || isDeleted(topic, physicalOffset);
+    }
+
     /** Whether a topic has RocketMQ's batch queues, which are not checked. */
     boolean hasBatchQueues(String topic);
 

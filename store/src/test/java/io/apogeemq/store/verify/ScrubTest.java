@@ -3,7 +3,9 @@ package io.apogeemq.store.verify;
 import static io.apogeemq.store.StoreFixture.append;
 import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.config;
+import static io.apogeemq.store.StoreFixture.message;
 import static io.apogeemq.store.StoreFixture.open;
+import static io.apogeemq.store.StoreFixture.retention;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +21,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifications of a store that is open. */
 @Live
@@ -130,6 +134,35 @@ class ScrubTest {
             store.deleteTopic("t1").join();
 
             Awaitility.await().until(() -> !store.scrub().status().isRunning());
+            ScrubStatus status = store.scrub().status();
+            assertTrue(status.isComplete(), status.problem());
+            assertEquals(List.of(), status.findings());
+        }
+    }
+
+    /** The pauses of its rate put the expiry into the first file, a later one, or the search for stray entries. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3})
+    void raisesNoAlarmForFilesThatExpireMeanwhile(int filesRead) {
+        var config = config(directory).toBuilder().checkpointInterval(Duration.ofMillis(20));
+        try (MessageStore store = open(config.build())) {
+            for (int i = 0; i < 2000; i++) {
+                store.append(message("t" + i % 3, i % 4, 0, "x".repeat(100), "KEYS\u0001key" + i));
+            }
+            awaitDispatched(store);
+            store.scrub().verifyNow(300_000);
+            Awaitility.await()
+                    .until(() -> store.scrub().status().logBytes() > filesRead * 128 * 1024L);
+
+            store.retention().change(retention(1.0, Duration.ZERO));
+
+            Awaitility.await()
+                    .until(
+                            () -> {
+                                store.retention().requestExpired();
+                                return store.offsets().min() > 0
+                                        && !store.scrub().status().isRunning();
+                            });
             ScrubStatus status = store.scrub().status();
             assertTrue(status.isComplete(), status.problem());
             assertEquals(List.of(), status.findings());
