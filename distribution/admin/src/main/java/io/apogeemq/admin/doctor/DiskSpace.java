@@ -62,8 +62,10 @@ final class DiskSpace implements Check {
         for (List<Store> stores : byDisk.values()) {
             stores.stream()
                     .filter(it -> it.used > limitRatio(it.limits))
-                    .max(Comparator.comparing(it -> it.used > it.limits.refuseRatio()))
-                    .map(it -> full(it.broker, it.used, it.limits))
+                    .max(
+                            Comparator.comparing((Store it) -> it.broker.node().isMaster())
+                                    .thenComparing(it -> it.used > it.limits.refuseRatio()))
+                    .map(it -> full(it, stores))
                     .or(() -> filling(stores, cluster))
                     .ifPresent(
                             it ->
@@ -91,12 +93,17 @@ final class DiskSpace implements Check {
                 status.logDisk().map(StatusRows.Disk::totalBytes));
     }
 
-    /** Apache's broker and our older releases, which lack this row, cut both ratios to their defaults. */
-    private static Map<String, String> inEffect(Map<String, String> settings, BrokerFacts broker) {
-        if (broker.status()
+    /** Our older releases lack this row too. */
+    private static boolean isOurs(BrokerFacts broker) {
+        return broker.status()
                 .answer()
                 .flatMap(it -> it.number(StatusKeys.DISK_FREE_BYTES))
-                .isPresent()) {
+                .isPresent();
+    }
+
+    /** Apache's broker and our older releases cut both ratios to their defaults. */
+    private static Map<String, String> inEffect(Map<String, String> settings, BrokerFacts broker) {
+        if (isOurs(broker)) {
             return settings;
         }
         RetentionConfig asked = retention(settings);
@@ -152,14 +159,28 @@ final class DiskSpace implements Check {
         return status.logDisk().map(disk -> new Log(disk, (long) bytes, now - oldest));
     }
 
-    private static Finding.Builder full(BrokerFacts broker, double used, RetentionConfig limits) {
-        boolean refuses = used > limits.refuseRatio();
-        return Finding.of(Kind.DISK_FULL, Severity.CRITICAL, broker.about())
-                .variant(refuses ? "" : "deleting")
-                .count("usedPercent", Math.round(used * 100))
-                .count(
-                        "limitPercent",
-                        Math.round((refuses ? limits.refuseRatio() : limits.forceRatio()) * 100));
+    private static Finding.Builder full(Store store, List<Store> sharing) {
+        RetentionConfig limits = store.limits;
+        boolean refuses = store.used > limits.refuseRatio();
+        // Apache's slaves delete by their own rules.
+        boolean follows = !store.broker.node().isMaster() && isOurs(store.broker);
+        String ofMaster = refuses ? "" : "deleting";
+        Finding.Builder finding =
+                Finding.of(Kind.DISK_FULL, Severity.CRITICAL, store.broker.about())
+                        .variant(follows ? "slave" : ofMaster)
+                        .count("usedPercent", Math.round(store.used * 100))
+                        .count(
+                                "limitPercent",
+                                Math.round(
+                                        (refuses ? limits.refuseRatio() : limits.forceRatio())
+                                                * 100));
+        long logs = sharing.stream().flatMap(it -> it.log.stream()).mapToLong(Log::bytes).sum();
+        long others =
+                store.log.map(it -> it.disk.totalBytes() - it.disk.freeBytes() - logs).orElse(0L);
+        // A shorter retention would also delete messages on the members that have room.
+        return others > logs
+                ? finding.bytes("otherBytes", others)
+                : finding.bytes("logBytes", logs);
     }
 
     private static Optional<Finding.Builder> filling(List<Store> stores, ClusterFacts cluster) {

@@ -171,6 +171,23 @@ class DoctorTest {
     }
 
     @Test
+    void foreignFilesOnASlaveAreNoReasonToShortenTheRetention() {
+        BrokerServer master = servers.startMaster("a");
+        servers.startSlave("b", 1);
+        servers.awaitMaster(master, 1);
+
+        servers.disk("b").fillTo(95);
+
+        Finding finding = patient.found(Kind.DISK_FULL);
+        assertSays(
+                finding,
+                "95 % full",
+                "only what its master has deleted",
+                "Other files than the logs take");
+        assertEquals("Free or enlarge the disk.", finding.remedy(Locale.ENGLISH));
+    }
+
+    @Test
     void oneMasterMayBeClosedForWritingButNotAll() {
         servers.start("a", "brokerName=a");
         servers.start("b", "brokerName=b");
