@@ -300,6 +300,9 @@ public final class ConsumerGroup {
     String disagreement() {
         ConsumerMember first = null;
         for (ConsumerMember member : members.values()) {
+            if (member.subscriptions().isEmpty()) {
+                continue; // a gateway may learn them only from its first receive
+            }
             if (first == null) {
                 first = member;
             } else if (!agree(first, member)) {

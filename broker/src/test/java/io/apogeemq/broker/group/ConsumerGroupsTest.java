@@ -60,6 +60,17 @@ class ConsumerGroupsTest {
         assertEquals("new", groups.find(GROUP).subscriptionOrNull("T").subString());
     }
 
+    /** An SDK's heartbeat has no subscriptions if its settings went to another gateway. */
+    @Test
+    void aMemberThatHasNotToldItsSubscriptionsDisagreesWithNobody() {
+        groups.join(connection.client("c1"), data(subscription("T", "A", 1)), 0);
+        groups.join(new FakeConnection().client("c2"), data(), 0);
+        assertEquals("", groups.find(GROUP).disagreement());
+
+        groups.join(new FakeConnection().client("c3"), data(subscription("T", "B", 1)), 0);
+        assertTrue(groups.find(GROUP).disagreement().matches("'c[13]' and 'c[13]'"));
+    }
+
     @Test
     void dropsATopicThatIsNoLongerListed() {
         groups.join(
