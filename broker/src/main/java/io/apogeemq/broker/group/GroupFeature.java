@@ -76,6 +76,7 @@ public final class GroupFeature {
             ConsumeModes modes,
             MemberTable lastMembers,
             BroadcastingGroups broadcasting,
+            SenderTable senders,
             RebalanceNotice notice) {}
 
     private final Tables tables;
@@ -110,9 +111,13 @@ public final class GroupFeature {
                         host, state.journal(), tables.lastMembers, consumers(), tables.notice);
         state.holdings().in(MemberTable.NAME).nothing("its rows end soon after their connections");
         state.holdings().in(BroadcastingGroups.NAME).forgetsGroup(broadcasting()::forget);
+        state.holdings().in(SenderTable.NAME).nothing("its oldest rows give way to new ones");
         host.onStop("watchers of groups", consumers()::removeWatchers);
         if (host.isMaster()) {
             consumers().watch(broadcasting()::update);
+            tables.senders.beginToLead();
+            producers().senders().onChange(state::recordNow);
+            host.onStop("notes of senders", () -> producers().senders().onChange(() -> {}));
         }
 
         var members = new ConsumerListProcessor(consumers(), absent, filters());
@@ -255,15 +260,17 @@ public final class GroupFeature {
         ConsumerGroups consumers =
                 CONSUMERS.in(host, () -> new ConsumerGroups(timeout, clock, notice));
         consumers.setListener(notice);
+        ProducerGroups producers = PRODUCERS.in(host, () -> new ProducerGroups(timeout, clock));
         return new Tables(
                 configs,
                 consumers,
-                PRODUCERS.in(host, () -> new ProducerGroups(timeout, clock)),
+                producers,
                 new QueueLocks(clock),
                 new FilterTable(),
                 modes,
                 journal.open(new MemberTable(journal)),
                 journal.open(new BroadcastingGroups(journal, consumers)),
+                journal.open(new SenderTable(journal, producers.senders())),
                 notice);
     }
 

@@ -3,6 +3,7 @@ package io.apogeemq.broker.group;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.transport.Connection;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +31,22 @@ public final class TransactionSender {
         this.rights = rights;
         this.user = rights.user();
         this.isRelayed = !address.equals(connection.remoteAddress());
+    }
+
+    /** One whose connection has closed, or was to another master. */
+    TransactionSender(SenderNote note) {
+        this.address = note.address();
+        this.user = note.user();
+        this.isRelayed = note.isRelayed();
+        this.clientId = note.clientId();
+        this.firstOffset = note.firstOffset();
+        topicsByGroup.putAll(note.topicsByGroup());
+    }
+
+    SenderNote note() {
+        Map<String, Set<String>> topics = new HashMap<>();
+        topicsByGroup.forEach((group, all) -> topics.put(group, Set.copyOf(all)));
+        return new SenderNote(address, user, clientId, isRelayed, firstOffset, topics);
     }
 
     /** Empty until a heartbeat or a gateway names it. */

@@ -9,8 +9,10 @@ import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +25,7 @@ import java.util.function.Predicate;
  * for each message. The client id leads on to the sender's later connections.
  *
  * <p>An open connection pays for its notes, and gets none without room. Those of closed connections share a fixed
- * limit, at which the oldest are forgotten.
+ * limit, at which the oldest are forgotten. {@link SenderTable} records each change.
  *
  * <p>Threads: safe for any thread. Lookups take no lock, and changes take this monitor.
  */
@@ -39,7 +41,9 @@ public final class TransactionSenders {
     private final Map<Connection, List<TransactionSender>> open = new HashMap<>();
     private final Map<Connection, List<Charge>> charges = new HashMap<>();
     private final Deque<TransactionSender> closed = new ArrayDeque<>();
+    private final Set<InetSocketAddress> changed = new LinkedHashSet<>();
     private long closedBytes;
+    private Runnable onChange = () -> {};
 
     TransactionSenders() {}
 
@@ -145,7 +149,7 @@ public final class TransactionSenders {
     }
 
     private boolean pays(TransactionSender sender, int chars) {
-        long bytes = NOTE_BYTES + 2L * chars;
+        long bytes = bytesOf(chars);
         Account payer = sender.connection.account(sender.user);
         if (!payer.fits(Holding.CLIENTS, bytes)) {
             return false;
@@ -153,7 +157,13 @@ public final class TransactionSenders {
         charges.computeIfAbsent(sender.connection, any -> new ArrayList<>())
                 .add(payer.chargeAnyway(Holding.CLIENTS, bytes));
         sender.bytes += bytes;
+        changed.add(sender.address);
+        onChange.run();
         return true;
+    }
+
+    private static long bytesOf(int chars) {
+        return NOTE_BYTES + 2L * chars;
     }
 
     synchronized void connectionClosed(Connection connection) {
@@ -167,11 +177,75 @@ public final class TransactionSenders {
             closed.add(sender);
             closedBytes += sender.bytes;
         }
+        forgetOldest();
+    }
+
+    private void forgetOldest() {
         while (closedBytes > MAX_CLOSED_BYTES) {
-            TransactionSender oldest = closed.remove();
-            closedBytes -= oldest.bytes;
-            byAddress.remove(oldest.address, oldest);
-            byName.remove(new Name(oldest.user, oldest.clientId), oldest);
+            forget(closed.remove());
         }
+    }
+
+    private void forget(TransactionSender sender) {
+        closedBytes -= sender.bytes;
+        byAddress.remove(sender.address, sender);
+        byName.remove(new Name(sender.user, sender.clientId), sender);
+        changed.add(sender.address);
+    }
+
+    // ---- for the table
+
+    /** @param listener is called when a note has grown, and must not block */
+    synchronized void onChange(Runnable listener) {
+        onChange = listener;
+    }
+
+    /** Replaces the senders that are not connected by those that the last master knew. */
+    synchronized void adopt(List<SenderNote> notes) {
+        while (!closed.isEmpty()) {
+            forget(closed.remove());
+        }
+        changed.addAll(byAddress.keySet());
+        notes.stream()
+                .sorted(Comparator.comparingLong(SenderNote::firstOffset))
+                .filter(it -> !byAddress.containsKey(it.address()))
+                .forEach(this::adopt);
+        forgetOldest();
+    }
+
+    private void adopt(SenderNote note) {
+        var sender = new TransactionSender(note);
+        sender.bytes = bytesOf(0) + bytesOf(note.clientId().length());
+        note.topicsByGroup()
+                .forEach(
+                        (group, topics) ->
+                                topics.forEach(
+                                        it ->
+                                                sender.bytes +=
+                                                        bytesOf(group.length() + it.length())));
+        byAddress.put(sender.address, sender);
+        closed.add(sender);
+        closedBytes += sender.bytes;
+        if (!sender.clientId.isEmpty()) {
+            byName.merge(
+                    new Name(sender.user, sender.clientId),
+                    sender,
+                    (known, later) -> known.connection == null ? later : known);
+        }
+    }
+
+    /** The addresses whose notes may have changed since the last call. */
+    synchronized List<InetSocketAddress> takeChanged() {
+        List<InetSocketAddress> taken = List.copyOf(changed);
+        changed.clear();
+        return taken;
+    }
+
+    synchronized void keepChanged(List<InetSocketAddress> unrecorded) {
+        changed.addAll(unrecorded);
+    }
+
+    synchronized Optional<SenderNote> noteOf(InetSocketAddress address) {
+        return Optional.ofNullable(byAddress.get(address)).map(TransactionSender::note);
     }
 }

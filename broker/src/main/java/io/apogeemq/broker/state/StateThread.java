@@ -103,6 +103,10 @@ final class StateThread implements AutoCloseable {
         failures.warn(log, "tables can't be saved, will retry", e);
     }
 
+    void wake() {
+        thread.wake();
+    }
+
     void passOn() {
         isPassedOn = true;
     }

@@ -13,6 +13,8 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
+import io.apogeemq.remoting.protocol.transaction.CheckTransactionStateRequestHeader;
+import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.server.RequestProcessor;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +24,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A producer with an old route sends its messages and its heartbeats only to a former master. */
 class ProducersAtSlavesTest {
@@ -158,6 +161,70 @@ class ProducersAtSlavesTest {
                 });
     }
 
+    /** The stranger rolls back whatever it is asked about. The sender returns after the wait for it, and sends nothing more. */
+    @ParameterizedTest
+    @ValueSource(strings = {"failover", "hand-over", "restart"})
+    void anotherApplicationRollsNothingBackUnderTheNextMaster(String change) {
+        play(
+                (cluster, master) -> {
+                    List<Long> asked = new ArrayList<>();
+                    RequestProcessor rollingBack =
+                            (request, reply) -> {
+                                var check =
+                                        CheckTransactionStateRequestHeader.read(request.fields());
+                                asked.add(check.tranStateTableOffset());
+                                var rollback =
+                                        new EndTransactionRequestHeader(
+                                                Producers.TOPIC,
+                                                Producers.GROUP,
+                                                check.tranStateTableOffset(),
+                                                check.commitLogOffset(),
+                                                EndTransactionRequestHeader.ROLLBACK,
+                                                true,
+                                                check.msgId(),
+                                                check.transactionId());
+                                reply.connection()
+                                        .oneway(
+                                                RemotingCommand.request(
+                                                        RequestCode.END_TRANSACTION, rollback));
+                            };
+                    Caller stranger =
+                            cluster.clientThatAnswers(
+                                    cluster.process("127.0.4.2"),
+                                    ProcessorTable.builder()
+                                            .on(RequestCode.CHECK_TRANSACTION_STATE, rollingBack)
+                                            .build());
+                    announce(cluster, stranger, master, "stranger");
+                    stranger.oneway(
+                            master.address(),
+                            sendHalf(cluster, stranger, master, "other", "C100000"));
+                    Caller sender = connect(cluster, master);
+                    for (int i = 0; i < 10; i++) {
+                        sendHalf(cluster, sender, master, "C10001" + i);
+                    }
+                    sendHalf(cluster, sender, master, "R100020");
+                    sender.close();
+
+                    switch (change) {
+                        case "failover" -> master.kill(ScriptedCluster.FOR_GOOD);
+                        case "hand-over" -> master.stop(ScriptedCluster.FOR_GOOD);
+                        default -> cluster.brokers.forEach(it -> it.kill(Timeline.SECOND));
+                    }
+                    cluster.pass(20);
+                    BrokerHost next = cluster.leader();
+                    announce(cluster, stranger, next, "stranger");
+                    cluster.pass(25);
+                    assertTrue(asked.size() > 11, "questions: " + asked.size());
+                    connect(cluster, next);
+
+                    cluster.awaitMessages(next, 10);
+                    cluster.pass(3);
+                    asked.clear();
+                    cluster.pass(100);
+                    assertEquals(List.of(), asked, "the sender's own rollback counts");
+                });
+    }
+
     /** This producer sends no heartbeat, so no check can make up for a lost commit. */
     @Test
     void noCommitIsLostWhileTheLeadReturns() {
@@ -208,26 +275,42 @@ class ProducersAtSlavesTest {
     private static Caller connect(
             ScriptedCluster cluster, BrokerHost broker, ProcessorTable requests) {
         Caller producer = cluster.newClient(requests);
-        var heartbeat =
-                RemotingCommand.request(
-                        RequestCode.HEART_BEAT, CommandHeader.EMPTY, Producers.HEARTBEAT);
-        assertTrue(cluster.call(producer, broker.address(), heartbeat).isPresent());
+        announce(cluster, producer, broker, "producer");
         return producer;
+    }
+
+    private static void announce(
+            ScriptedCluster cluster, Caller producer, BrokerHost broker, String id) {
+        byte[] body =
+                new String(Producers.HEARTBEAT, StandardCharsets.US_ASCII)
+                        .replace("\"producer\"", '"' + id + '"')
+                        .getBytes(StandardCharsets.US_ASCII);
+        var heartbeat = RemotingCommand.request(RequestCode.HEART_BEAT, CommandHeader.EMPTY, body);
+        assertTrue(cluster.call(producer, broker.address(), heartbeat).isPresent());
+    }
+
+    private static RemotingCommand sendHalf(
+            ScriptedCluster cluster, Caller producer, BrokerHost broker, String name) {
+        return sendHalf(cluster, producer, broker, Producers.TOPIC, name);
     }
 
     /** Returns the request that commits it. */
     private static RemotingCommand sendHalf(
-            ScriptedCluster cluster, Caller producer, BrokerHost broker, String name) {
+            ScriptedCluster cluster,
+            Caller producer,
+            BrokerHost broker,
+            String topic,
+            String name) {
         var properties =
                 MessageProperties.builder()
                         .put("UNIQ_KEY", name)
                         .put("TRAN_MSG", "true")
                         .put("PGROUP", Producers.GROUP);
-        var half = Producers.request(0, TransactionType.PREPARED.bits(), properties, name);
+        var half = Producers.request(topic, 0, TransactionType.PREPARED.bits(), properties, name);
         RemotingCommand receipt = cluster.call(producer, broker.address(), half).orElseThrow();
         assertEquals(ResponseCode.SUCCESS, receipt.code(), receipt.remark());
         return Producers.end(
-                Producers.TOPIC,
+                topic,
                 receipt.fields().requireLong("queueOffset"),
                 Long.parseLong(receipt.fields().requireString("msgId").substring(16), 16),
                 name,
