@@ -197,6 +197,13 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             config.bindAddress(),
                             this::followedMaster,
                             gate::isOpen);
+            host.guard()
+                    .mayLackUsersWhile(
+                            () ->
+                                    !gate.isOpen()
+                                            || (!host.isMaster()
+                                                    && (store.isIncomplete()
+                                                            || store.isRestored())));
             site = new Site(host, state, duty);
             var stored =
                     node.map(Node::settings)

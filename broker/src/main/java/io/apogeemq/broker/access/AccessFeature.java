@@ -51,7 +51,7 @@ import java.util.function.Supplier;
 public final class AccessFeature {
     private static final Lasting<UserDirectory> USERS = new Lasting<>();
 
-    /** Members of groups and waiting pulls keep the guard of an earlier role, which must see today's users. */
+    /** The next role begins with these users, also if it has opened the store again. */
     private static final Lasting<AtomicReference<UserDirectory>> LATEST = Lasting.withPorts();
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -80,8 +80,7 @@ public final class AccessFeature {
                 .in(UserTable.NAME)
                 .nothing("rules outlast the names in them, and copyUser copies them");
         latest.set(directory);
-        host.guard()
-                .useRules(() -> isSeeded.getAsBoolean() ? latest.get().rules() : AccessRules.NONE);
+        host.guard().useRules(() -> isSeeded.getAsBoolean() ? directory.rules() : AccessRules.NONE);
 
         cluster = host.identity().clusterName();
         administrators = new Administrators(outside, host.clock());

@@ -40,6 +40,7 @@ public final class ClientPorts implements AutoCloseable {
 
     /** Gives the next role the parts that last {@link Lasting#withPorts with the ports}. Call before it has features. */
     public void bequeath(FeatureHost next) {
+        next.guard().succeed(host.guard());
         host.lasting()
                 .forEach(
                         (key, part) -> {

@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Finds what a server still refers to. It does not look into the simulation, whose timeline keeps cancelled tasks. */
-final class Reachable {
+public final class Reachable {
     private Reachable() {}
 
     /** For each instance of a class, the classes on the way to it. */
-    static List<String> pathsTo(Class<?> wanted, Object root) {
+    public static List<String> pathsTo(Class<?> wanted, Object root) {
         List<String> paths = new ArrayList<>();
         var referrers = new IdentityHashMap<Object, Object>();
         referrers.put(root, null);

@@ -66,6 +66,10 @@ final class Authenticator {
         return user(request, RequestSignature::verify, name, from, false, rules);
     }
 
+    boolean isNameOfServer(String name) {
+        return servers.stream().anyMatch(it -> it.name().equals(name));
+    }
+
     /** Whether these are inner credentials. Only for those from this process, since its time depends on the secret. */
     boolean isOfServer(Credentials shown) {
         return inner.contains(shown);

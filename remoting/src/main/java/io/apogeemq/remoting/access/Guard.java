@@ -13,6 +13,7 @@ import io.apogeemq.remoting.access.Sender.Proof;
 import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.guard.AccessMode;
@@ -60,6 +61,8 @@ public final class Guard implements AutoCloseable {
             "the request is not signed; give the client an access key and a secret key";
     private static final String WRONG_SIGNATURE =
             "the access key is unknown or disabled, or the secret key is wrong";
+    private static final String LACKS_USERS =
+            "this broker is catching up and may not have all users yet; try another one, or again later";
     private static final String UNKNOWN_GATEWAY =
             "the gRPC gateway is not known as a server; give all brokers the same "
                     + AccessKeys.INNER_CREDENTIALS;
@@ -71,8 +74,17 @@ public final class Guard implements AutoCloseable {
     private static final Duration PAUSE_AFTER_WRONG = Duration.ofMillis(100);
     private static final int LANES_PER_ADDRESS = 32;
 
+    /** All that refers to the parts of a server. */
+    private static final class Sources {
+        final Map<Integer, Permission> permissions = new ConcurrentHashMap<>();
+        volatile BooleanSupplier isLogOnly;
+        volatile Supplier<AccessRules> rules;
+        volatile BooleanSupplier mayLackUsers = () -> false;
+        volatile Supplier<String> rulesProblem = () -> "";
+        volatile UnaryOperator<String> parents = UnaryOperator.identity();
+    }
+
     private final AccessConfig config;
-    private final BooleanSupplier isLogOnly;
     private final String cluster;
     private final Clock clock;
     private final Optional<TlsServer> tls;
@@ -83,10 +95,7 @@ public final class Guard implements AutoCloseable {
     private final AdminAddresses admins;
     private final int[] unsignedCodes;
     private final int[] unruledCodes;
-    private final Map<Integer, Permission> permissions = new ConcurrentHashMap<>();
-    private volatile Supplier<AccessRules> rules;
-    private volatile Supplier<String> rulesProblem = () -> "";
-    private volatile UnaryOperator<String> parents = UnaryOperator.identity();
+    private volatile Sources sources = new Sources();
 
     /**
      * Knows the inner credentials and the initial user, until it gets other {@link #useRules rules}.
@@ -105,7 +114,7 @@ public final class Guard implements AutoCloseable {
             Optional<TlsServer> tls,
             IntFunction<Workers> auditThread) {
         this.config = config;
-        this.isLogOnly = isLogOnly;
+        sources.isLogOnly = isLogOnly;
         this.cluster = cluster;
         this.clock = clock;
         this.tls = tls;
@@ -121,7 +130,18 @@ public final class Guard implements AutoCloseable {
                         .map(it -> User.superUser(it.accessKey(), Secret.of(it.secretKey())))
                         .toList();
         AccessRules fixed = AccessRules.of(initial, AddressSet.NONE);
-        this.rules = () -> fixed;
+        sources.rules = () -> fixed;
+    }
+
+    /**
+     * Call before this guard is used. The {@link Rights} of connected clients still refer to earlier guards. From now
+     * on those ask what this one asks, so they see today's users and keep nothing of their role alive.
+     */
+    public void succeed(Guard earlier) {
+        earlier.sources.isLogOnly = sources.isLogOnly;
+        earlier.sources.rulesProblem = sources.rulesProblem;
+        earlier.sources.permissions.clear();
+        sources = earlier.sources;
     }
 
     private static int[] sorted(Set<Integer> codes) {
@@ -130,12 +150,17 @@ public final class Guard implements AutoCloseable {
 
     /** Takes the users from there, anew for each question. */
     public void useRules(Supplier<AccessRules> current) {
-        rules = current;
+        sources.rules = current;
+    }
+
+    /** Meanwhile a signature that does not match is answered so that the client tries another server, or again. */
+    public void mayLackUsersWhile(BooleanSupplier condition) {
+        sources.mayLackUsers = condition;
     }
 
     /** @param current the topic whose rules apply to a light queue; empty if it does not exist yet */
     public void useParents(UnaryOperator<String> current) {
-        parents = current;
+        sources.parents = current;
     }
 
     long nowMillis() {
@@ -143,12 +168,12 @@ public final class Guard implements AutoCloseable {
     }
 
     String parentOf(String lightQueue) {
-        return parents.apply(lightQueue);
+        return sources.parents.apply(lightQueue);
     }
 
     /** Tells tools why the rules are older than their file; an empty text: they are not. */
     public void reportRulesProblem(Supplier<String> current) {
-        rulesProblem = current;
+        sources.rulesProblem = current;
     }
 
     public AccessConfig config() {
@@ -157,7 +182,7 @@ public final class Guard implements AutoCloseable {
 
     /** The users at this moment. */
     public AccessRules rules() {
-        return rules.get();
+        return sources.rules.get();
     }
 
     /** Requests that were refused, or would have been. */
@@ -172,12 +197,12 @@ public final class Guard implements AutoCloseable {
 
     /** The permissions of the server's requests, by code. */
     public Map<Integer, Permission> permissions() {
-        return Map.copyOf(permissions);
+        return Map.copyOf(sources.permissions);
     }
 
     /** Notes the permission of a code, and returns whether its requests have to pass {@link #admit}. */
     public boolean declare(int code, Permission permission) {
-        permissions.put(code, permission);
+        sources.permissions.put(code, permission);
         boolean watchesAdmins = config.audits() || !config.adminAddresses().isEmpty();
         return config.isEnabled()
                 ? permission.kind() != Kind.PUBLIC || permission.isConditional()
@@ -222,7 +247,7 @@ public final class Guard implements AutoCloseable {
 
     private Sender direct(RemotingCommand request, Permission permission, Signers peer) {
         IpAddress from = peer.address();
-        AccessRules now = rules.get();
+        AccessRules now = rules();
         String name = request.fields().stringOr(RequestSignature.ACCESS_KEY, "");
         Sender signer = name.isEmpty() ? null : signer(request, name, peer, now);
         // A user stays who it is, also if its console runs beside a trusted server.
@@ -237,7 +262,7 @@ public final class Guard implements AutoCloseable {
 
     /** Only a server is believed about its client, and none of its own rights pass to that client. */
     private Sender forwarded(RemotingCommand request, Signers gateway) {
-        AccessRules now = rules.get();
+        AccessRules now = rules();
         int code = request.code();
         Forwarded client = Forwarded.read(request.fields()).orElseThrow();
         if (!authenticator.isOfServer(gateway.shownInProcess())) {
@@ -302,6 +327,13 @@ public final class Guard implements AutoCloseable {
             AccessRules now) {
         if (now.whiteAddresses().contains(from)) {
             return Sender.nameless(Proof.WHITE_ADDRESS, from, isForwarded);
+        }
+        if (!name.isEmpty() && !isLogOnly() && sources.mayLackUsers.getAsBoolean()) {
+            // Only the secrets that this server has could be guessed here.
+            if (now.user(name).isPresent() || authenticator.isNameOfServer(name)) {
+                countWrong(name, from, peer, now);
+            }
+            throw new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, LACKS_USERS);
         }
         countWrong(name, from, peer, now);
         // An unknown name may be a mistyped password, and endless new ones would fill the log.
@@ -388,7 +420,7 @@ public final class Guard implements AutoCloseable {
                 rules().whiteAddresses().patterns(),
                 config.innerCredentials().isPresent(),
                 config.audits(),
-                rulesProblem.get(),
+                sources.rulesProblem.get(),
                 refusals(),
                 tls.filter(it -> it.mode() == TlsMode.ENFORCING).isPresent(),
                 tls.flatMap(TlsServer::certificateExpiry).map(Instant::toEpochMilli).orElse(0L),
@@ -397,7 +429,7 @@ public final class Guard implements AutoCloseable {
 
     /** As whom the sender of an admitted request is known. */
     public Identity identity(Rights rights, InetAddress peer) {
-        AccessRules now = rules.get();
+        AccessRules now = rules();
         Sender sender = rights.sender();
         boolean isVerified = sender.secret() != null;
         boolean isSuper =
@@ -450,7 +482,7 @@ public final class Guard implements AutoCloseable {
     }
 
     boolean isLogOnly() {
-        return isLogOnly.getAsBoolean();
+        return sources.isLogOnly.getAsBoolean();
     }
 
     String cluster() {

@@ -3,6 +3,7 @@ package io.apogeemq.remoting.access;
 import static io.apogeemq.remoting.access.GuardedServer.on;
 import static io.apogeemq.remoting.code.RequestCode.SEND_MESSAGE;
 import static io.apogeemq.remoting.code.ResponseCode.NO_PERMISSION;
+import static io.apogeemq.remoting.code.ResponseCode.SERVICE_NOT_AVAILABLE;
 import static io.apogeemq.remoting.code.ResponseCode.SUCCESS;
 import static io.apogeemq.remoting.code.ResponseCode.SYSTEM_BUSY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -155,6 +156,20 @@ class GuessingTest {
 
             try (Caller own = server.connect()) {
                 assertSlowed(flood(own, wrong));
+            }
+        }
+    }
+
+    @Test
+    void aServerThatMayLackUsersSendsThemOnAndStillGuardsThoseThatItHas() {
+        var bob = new Credentials("bob", "of-bob");
+        server.guard.mayLackUsersWhile(() -> true);
+
+        flood(guesser, bob).forEach(it -> assertEquals(SERVICE_NOT_AVAILABLE, it.join().code()));
+        assertEquals(SUCCESS, send(guesser, ALICE).join().code());
+        for (String name : List.of("alice", "inner")) {
+            try (Caller own = server.connect()) {
+                assertSlowed(flood(own, new Credentials(name, "guess")));
             }
         }
     }

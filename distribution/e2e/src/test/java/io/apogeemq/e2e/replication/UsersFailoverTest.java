@@ -9,10 +9,27 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.admin.store.MqStore;
 import io.apogeemq.broker.BrokerServer;
+import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.state.StateJournal;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.consumer.PushConsumer;
+import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.TransactionProducer;
+import io.apogeemq.client.producer.TransactionState;
 import io.apogeemq.common.Live;
+import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.simulation.Reachable;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.ConcurrentModificationException;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,6 +101,95 @@ class UsersFailoverTest {
         };
         assertEquals(0, MqStore.run(restore, System.out, System.err));
         assertOnlyLateIsLeft(group.start("c", SETTINGS));
+    }
+
+    @Test
+    void aNewMemberBlamesNoPasswordBeforeItHasTheUsers() {
+        BrokerServer a = group.startElected("a", SETTINGS);
+        group.awaitMaster(a, 0);
+        done("first", a, "createUser -u early -p hush-early -t Super");
+
+        String[] unableToCopy = SETTINGS.clone();
+        Arrays.setAll(unableToCopy, i -> SETTINGS[i].replace("hush-inner", "hush-other"));
+        BrokerServer empty = group.startElected("b", unableToCopy);
+        await().atMost(Deadline.LONG)
+                .until(
+                        () -> run("early", empty, "listUser").err(),
+                        it -> !it.contains("cannot connect"));
+        CommandLineRun early = run("early", empty, "listUser");
+        assertTrue(early.err().contains("may not have all users yet"), early::toString);
+
+        group.stop("b");
+        BrokerServer b = group.startElected("b", SETTINGS);
+        await().atMost(Deadline.LONG)
+                .until(
+                        () ->
+                                isKnown("early", b)
+                                        && run("nobody", b, "listUser")
+                                                .err()
+                                                .contains("NO_PERMISSION"));
+    }
+
+    @Test
+    void theRightsOfItsClientsKeepNoOldTermOfABroker() {
+        BrokerServer a = group.startElected("a", SETTINGS);
+        group.awaitMaster(a, 0);
+        BrokerServer b = group.startElected("b", SETTINGS);
+        group.awaitSuccessor(a);
+        done("first", a, "updateTopic -t Orders");
+        try (var admin =
+                        AdminClient.connect(
+                                group.nameServers(),
+                                it -> it.credentials(new Credentials("first", "hush-first")));
+                var consumer =
+                        PushConsumer.builder()
+                                .connections(admin.connections())
+                                .group("G")
+                                .subscribe("Orders")
+                                .listener(any -> ConsumeResult.SUCCESS)
+                                .build();
+                var producer =
+                        TransactionProducer.builder()
+                                .sending(
+                                        Producer.builder()
+                                                .connections(admin.connections())
+                                                .group("P"))
+                                .checker(any -> TransactionState.COMMIT)
+                                .build()) {
+            assertEquals("G", consumer.group());
+            for (BrokerServer next : List.of(b, a, b)) {
+                await().atMost(Deadline.LONG)
+                        .ignoreExceptionsInstanceOf(MqException.class)
+                        .untilAsserted(
+                                () ->
+                                        producer.send(
+                                                Message.builder("Orders").body("m").build(),
+                                                any -> TransactionState.COMMIT));
+                admin.controllers()
+                        .electMaster(
+                                group.controllerAddress(),
+                                "Cluster",
+                                "group",
+                                next.equals(a) ? 1 : 2);
+                group.awaitMaster(next, 1);
+                group.awaitSuccessor(next);
+            }
+
+            await().atMost(Duration.ofSeconds(20))
+                    .ignoreException(ConcurrentModificationException.class)
+                    .untilAsserted(
+                            () -> {
+                                for (Class<?> part :
+                                        List.of(
+                                                FeatureHost.class,
+                                                StateJournal.class,
+                                                LiveConfig.class)) {
+                                    List<String> paths = Reachable.pathsTo(part, a);
+                                    // The shared threads lead to the other broker.
+                                    assertEquals(2, paths.size(), paths::toString);
+                                }
+                            });
+        }
     }
 
     private void assertOnlyLateIsLeft(BrokerServer member) {
