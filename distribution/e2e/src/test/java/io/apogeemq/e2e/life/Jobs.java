@@ -1,6 +1,7 @@
 package io.apogeemq.e2e.life;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.OsProcess;
@@ -80,9 +81,7 @@ final class Jobs {
         return () -> {
             try (tool) {
                 tool.awaitExit(Deadline.LONG);
-                if (tool.toString().contains("is the master and alive")) {
-                    Known.ELECTION_IS_CALLED_FAILED.note(tool.err());
-                }
+                assertFalse(tool.toString().contains("is the master and alive"), tool::toString);
             }
         };
     }
@@ -106,9 +105,6 @@ final class Jobs {
                 tool.awaitExit(Deadline.LONG.multipliedBy(2));
                 List<String> damage = new ArrayList<>(tool.out());
                 damage.removeIf(it -> !it.contains("DAMAGE  "));
-                if (damage.removeIf(it -> it.contains("QUEUE_DAMAGED"))) {
-                    Known.RETENTION_LOOKS_LIKE_DAMAGE.note(tool.out());
-                }
                 assertEquals(List.of(), damage, "what storeVerify has found");
             }
         };

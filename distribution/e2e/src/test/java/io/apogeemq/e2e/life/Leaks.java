@@ -40,9 +40,6 @@ final class Leaks {
                             // Each connection has small caches.
                             "\\.(HostAddress|HeaderLayout|KnownValues|FieldTable)$"));
 
-    private static final Pattern OF_DELETED_QUEUES =
-            Pattern.compile("store\\.queue\\.(ConsumeQueue|QueueFiles\\$Named|TailBuffer)");
-
     private final BusyCluster cluster;
     private final OsProcess visitor;
 
@@ -62,23 +59,11 @@ final class Leaks {
         churn.run();
         Map<String, Long> risen = rises(first, second, least);
         risen.keySet().retainAll(rises(second, levels(), least).keySet());
-        removeKnown(risen);
         for (int i = 0; i < SAMPLES && !risen.isEmpty(); i++) {
             Stutter.pause(BETWEEN_SAMPLES);
             risen.keySet().retainAll(rises(second, levels(), least).keySet());
         }
         assertEquals(Map.of(), risen, "what rises with each round");
-    }
-
-    private static void removeKnown(Map<String, Long> risen) {
-        if (risen.keySet().stream().anyMatch(it -> it.endsWith(".BrokerTerm"))) {
-            Known.OLD_TERMS_STAY.note(risen.size() + " counts have risen");
-            // A term holds objects of hundreds of classes.
-            risen.keySet().removeIf(it -> it.matches("mq. io\\.apogeemq.*"));
-        }
-        if (risen.keySet().removeIf(OF_DELETED_QUEUES.asPredicate())) {
-            Known.DELETED_QUEUES_STAY.note("their tails are still in memory");
-        }
     }
 
     private static Map<String, Long> rises(

@@ -143,9 +143,9 @@ class LifeIT {
                 Duration.ofSeconds(5), () -> groupsBehind().isEmpty(), () -> "" + groupsBehind());
         for (Application application : traffic.applications()) {
             try (var diary = Files.lines(folder.resolve(application + "/diary.txt"), ISO_8859_1)) {
-                diary.filter(it -> it.contains("secret key is wrong"))
-                        .findFirst()
-                        .ifPresent(Known.EMPTY_NODE_BLAMES_THE_PASSWORD::note);
+                assertEquals(
+                        List.of(),
+                        diary.filter(it -> it.contains("secret key is wrong")).limit(1).toList());
             }
         }
     }
