@@ -1,5 +1,7 @@
 package io.apogeemq.namesrv.controller.raft;
 
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import java.io.IOException;
@@ -8,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Lets a member handle one call at a time, as the proof of Raft assumes. Ratis checks a call under its lock, but logs the
@@ -21,23 +24,43 @@ import java.util.concurrent.TimeUnit;
 final class CallTurns {
     private static final String BUSY = "this controller has not finished an earlier call";
 
-    /** Its future completes when all that it has changed is flushed. */
+    private static final Duration BEFORE_REPEAT = Duration.ofMillis(10);
+
     interface Call<T> {
-        CompletableFuture<T> begin() throws IOException;
+        T run() throws IOException;
     }
 
     private final Semaphore turn = new Semaphore(1);
 
-    /** The turn is free again before the result completes, so the caller's next call finds it free. */
-    <T> CompletableFuture<T> take(Call<T> call) throws IOException {
+    /**
+     * The turn is free again before the result completes, so the caller's next call finds it free.
+     *
+     * @param call its future completes when all that it has changed is flushed
+     */
+    <T> CompletableFuture<T> take(Call<CompletableFuture<T>> call) throws IOException {
         if (!turn.tryAcquire()) {
             throw new RequestRefused(ResponseCode.SYSTEM_BUSY, BUSY);
         }
         try {
-            return call.begin().whenComplete((result, failure) -> turn.release());
+            return call.run().whenComplete((result, failure) -> turn.release());
         } catch (IOException | RuntimeException e) {
             turn.release();
             throw e;
+        }
+    }
+
+    /** Repeats a call to another member while that one refuses it for overlapping. */
+    static <T> T repeatWhileBusy(Duration patience, Call<T> call) throws IOException {
+        Deadline end = Deadline.after(patience, Clock.SYSTEM);
+        while (true) {
+            try {
+                return call.run();
+            } catch (IOException e) {
+                if (!String.valueOf(e.getMessage()).endsWith(BUSY) || end.hasPassed()) {
+                    throw e;
+                }
+                LockSupport.parkNanos(BEFORE_REPEAT.toNanos()); // an interrupt ends the next call
+            }
         }
     }
 

@@ -282,6 +282,7 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             RaftServer receiver, InstallSnapshotRequestProto request) throws IOException {
         InstallSnapshotReplyProto reply = receiver.installSnapshot(members.corrected(request));
         return reply.getResult() == InstallSnapshotResult.SUCCESS
+                        && request.getSnapshotChunk().getDone()
                 ? machine.loaded().thenApply(any -> reply.toByteArray())
                 : done(reply);
     }
@@ -340,11 +341,9 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
             throw new IOException("this controller waits for one that leads or has newer data");
         }
         String id = request.getServerRequest().getReplyId().toStringUtf8();
-        var answer = calls.send(RaftCall.VOTE, id, request.toByteArray(), calls.timeout());
-        if (request.getPreVote()) {
-            calls.measure(id, answer);
-        }
-        var reply = RequestVoteReplyProto.parseFrom(calls.await(id, answer));
+        byte[] answer =
+                request.getPreVote() ? preVote(id, request) : insist(RaftCall.VOTE, id, request);
+        var reply = RequestVoteReplyProto.parseFrom(answer);
         calls.requireSender(id, reply.getServerReply());
         if (reply.getShouldShutdown()) {
             isDismissed = true;
@@ -353,6 +352,21 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         return reply.getLastEntry().getTerm() > 0
                 ? reply
                 : reply.toBuilder().clearLastEntry().build();
+    }
+
+    private byte[] preVote(String id, RequestVoteRequestProto request) throws IOException {
+        var answer = calls.send(RaftCall.VOTE, id, request.toByteArray(), calls.timeout());
+        calls.measure(id, answer);
+        return calls.await(id, answer);
+    }
+
+    /** Ratis makes these calls only once, and the others often flush the last entry just then. */
+    private byte[] insist(RaftCall call, String id, MessageLite request) throws IOException {
+        return CallTurns.repeatWhileBusy(
+                calls.timeout(),
+                () ->
+                        calls.await(
+                                id, calls.send(call, id, request.toByteArray(), calls.timeout())));
     }
 
     @Override
@@ -389,9 +403,8 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
     public StartLeaderElectionReplyProto startLeaderElection(
             StartLeaderElectionRequestProto request) throws IOException {
         String id = request.getServerRequest().getReplyId().toStringUtf8();
-        var answer =
-                calls.send(RaftCall.START_ELECTION, id, request.toByteArray(), calls.timeout());
-        return StartLeaderElectionReplyProto.parseFrom(calls.await(id, answer));
+        return StartLeaderElectionReplyProto.parseFrom(
+                insist(RaftCall.START_ELECTION, id, request));
     }
 
     private Duration longTimeout() {

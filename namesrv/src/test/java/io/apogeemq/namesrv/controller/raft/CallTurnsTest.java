@@ -9,8 +9,10 @@ import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.remoting.client.Response;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -91,6 +93,33 @@ class CallTurnsTest extends RaftGroupFixture {
         member.holdFlushesWhile(() -> false);
         assertTrue(isAcknowledged(appended.join()));
         assertTrue(isGranted(member.deliver(RaftCall.VOTE, vote(term + 1)).join()));
+    }
+
+    /** A hand-over has only one round of votes, which comes while the others flush the leader's last entry. */
+    @Test
+    void aCandidateAsksABusyMemberAgain() throws IOException {
+        leaveOneOfThree();
+        start(RIVAL);
+        long term = member.node.term() + 10;
+        member.holdFlushesWhile(() -> true);
+        var appended = member.deliver(RaftCall.APPEND, nextEntry(term));
+        await().atMost(LONG).until(() -> lastEntry().getTerm() == term);
+        RaftMember rival = running.get(RIVAL);
+        var vote = vote(term + 1).build();
+        var asked = new AtomicInteger();
+        rival.carryCallsBy(
+                (to, request, send) -> {
+                    if (Arrays.equals(request.bodyBytes(), vote.toByteArray())
+                            && asked.incrementAndGet() == 2) {
+                        member.holdFlushesWhile(() -> false);
+                        appended.join();
+                    }
+                    send.run();
+                });
+
+        var reply = rival.node.division().getRaftServer().getServerRpc().requestVote(vote);
+
+        assertTrue(reply.getServerReply().getSuccess());
     }
 
     @Test
