@@ -115,9 +115,7 @@ public final class GroupFeature {
         host.onStop("watchers of groups", consumers()::removeWatchers);
         if (host.isMaster()) {
             consumers().watch(broadcasting()::update);
-            tables.senders.beginToLead();
-            producers().senders().onChange(state::recordNow);
-            host.onStop("notes of senders", () -> producers().senders().onChange(() -> {}));
+            tables.senders.lead(host);
         }
 
         var members = new ConsumerListProcessor(consumers(), absent, filters());

@@ -233,5 +233,6 @@ public final class ProducerGroups {
                     }
                 });
         silent.forEach(Connection::close);
+        senders.expire(now, it -> connectionsOf(it.clientId()).containsKey(it.user));
     }
 }

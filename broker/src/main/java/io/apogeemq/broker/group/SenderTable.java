@@ -1,5 +1,6 @@
 package io.apogeemq.broker.group;
 
+import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.state.JsonRowTable;
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateJournal;
@@ -9,6 +10,9 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Passes the {@link TransactionSenders} on to the next master, which would otherwise let another application of a shared
@@ -21,6 +25,7 @@ final class SenderTable extends JsonRowTable<SenderNote> {
 
     private final StateJournal journal;
     private final TransactionSenders senders;
+    private final AtomicBoolean isQueued = new AtomicBoolean();
 
     SenderTable(StateJournal journal, TransactionSenders senders) {
         super(NAME, "transactionSenders.json", "senders", Trait.CAN_BE_REBUILT); // from later sends
@@ -29,8 +34,32 @@ final class SenderTable extends JsonRowTable<SenderNote> {
     }
 
     /** Call before a master serves. */
-    void beginToLead() {
+    void lead(FeatureHost host) {
         senders.adopt(List.copyOf(rows.values()));
+        senders.onChange(() -> recordSoon(host.replication()));
+        host.onStop("notes of senders", () -> senders.onChange(() -> {}));
+    }
+
+    /** The half message is in the log already, so its note should not wait for the next second. */
+    private void recordSoon(Executor executor) {
+        if (isQueued.compareAndSet(false, true)) {
+            try {
+                executor.execute(this::recordNow);
+            } catch (RejectedExecutionException e) {
+                isQueued.set(false); // the journal's next tick records it
+            }
+        }
+    }
+
+    private void recordNow() {
+        journal.read(
+                () -> {
+                    isQueued.set(false);
+                    if (!journal.isResigning()) {
+                        tick();
+                    }
+                    return true;
+                });
     }
 
     @Override

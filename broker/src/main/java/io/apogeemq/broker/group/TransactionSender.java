@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -24,6 +25,7 @@ public final class TransactionSender {
     volatile String clientId = "";
     volatile long firstOffset = Long.MAX_VALUE; // in the half topic
     long bytes;
+    OptionalLong seenNanos = OptionalLong.empty(); // once its connection has closed
 
     TransactionSender(InetSocketAddress address, Connection connection, Rights rights) {
         this.address = address;

@@ -6,6 +6,7 @@ import io.apogeemq.common.budget.Holding;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.transport.Connection;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -32,6 +34,7 @@ import java.util.function.Predicate;
 public final class TransactionSenders {
     private static final int NOTE_BYTES = 512;
     private static final int MAX_CLOSED_BYTES = 2 << 20;
+    private static final Duration LONGEST_ABSENCE = Duration.ofDays(3);
 
     /** Any user can connect with any client id. */
     private record Name(String user, String clientId) {}
@@ -100,9 +103,10 @@ public final class TransactionSenders {
             }
             byAddress.put(bornHost, sender);
             open.computeIfAbsent(connection, any -> new ArrayList<>()).add(sender);
-            if (before != null && before.isRelayed && sender.isRelayed) {
-                inherit(sender, before); // only the relay has reconnected
-                sender.firstOffset = before.firstOffset;
+            if (before != null
+                    && before.user.equals(sender.user)
+                    && (before.isRelayed || sender.isRelayed)) {
+                merge(sender, before); // only its way to the master has changed
             }
         }
         sender.firstOffset = Math.min(sender.firstOffset, queueOffset);
@@ -132,6 +136,12 @@ public final class TransactionSenders {
         if (before != null && before.connection == null) {
             inherit(sender, before);
         }
+    }
+
+    private void merge(TransactionSender sender, TransactionSender same) {
+        inherit(sender, same);
+        name(sender, same.clientId);
+        sender.firstOffset = Math.min(sender.firstOffset, same.firstOffset);
     }
 
     private void inherit(TransactionSender sender, TransactionSender before) {
@@ -193,6 +203,22 @@ public final class TransactionSenders {
         changed.add(sender.address);
     }
 
+    /**
+     * Forgets the senders that have been away for days. Otherwise an application that has changed its topics would make its
+     * group count as shared for good.
+     */
+    synchronized void expire(long nowNanos, Predicate<TransactionSender> isBack) {
+        for (var all = closed.iterator(); all.hasNext(); ) {
+            TransactionSender sender = all.next();
+            if (sender.seenNanos.isEmpty() || isBack.test(sender)) {
+                sender.seenNanos = OptionalLong.of(nowNanos);
+            } else if (nowNanos - sender.seenNanos.getAsLong() > LONGEST_ABSENCE.toNanos()) {
+                all.remove();
+                forget(sender);
+            }
+        }
+    }
+
     // ---- for the table
 
     /** @param listener is called when a note has grown, and must not block */
@@ -208,13 +234,19 @@ public final class TransactionSenders {
         changed.addAll(byAddress.keySet());
         notes.stream()
                 .sorted(Comparator.comparingLong(SenderNote::firstOffset))
-                .filter(it -> !byAddress.containsKey(it.address()))
                 .forEach(this::adopt);
         forgetOldest();
     }
 
     private void adopt(SenderNote note) {
         var sender = new TransactionSender(note);
+        TransactionSender connected = byAddress.get(sender.address);
+        if (connected != null) {
+            if (connected.user.equals(sender.user)) {
+                merge(connected, sender);
+            }
+            return;
+        }
         sender.bytes = bytesOf(0) + bytesOf(note.clientId().length());
         note.topicsByGroup()
                 .forEach(

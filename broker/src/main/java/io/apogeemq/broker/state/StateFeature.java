@@ -61,11 +61,6 @@ public final class StateFeature {
         batches.add(batch);
     }
 
-    /** Lets the tables append their batches without waiting for the next second. Does not block. */
-    public void recordNow() {
-        thread.wake();
-    }
-
     public Holdings holdings() {
         return holdings;
     }

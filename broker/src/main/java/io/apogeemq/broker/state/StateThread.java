@@ -103,10 +103,6 @@ final class StateThread implements AutoCloseable {
         failures.warn(log, "tables can't be saved, will retry", e);
     }
 
-    void wake() {
-        thread.wake();
-    }
-
     void passOn() {
         isPassedOn = true;
     }

@@ -215,6 +215,27 @@ class TransactionCheckerTest {
         assertFalse(isStranger("n"));
     }
 
+    @Test
+    void aGroupIsNoLongerSharedOnceTheOtherApplicationHasBeenAwayForDays() {
+        sentTo("Other", join("o"));
+        openTransaction(join("s"));
+        producers.connectionClosed(named.get("o"));
+        join("o");
+        join("n");
+
+        passFourDays();
+        assertTrue(isStranger("n"));
+        producers.connectionClosed(named.get("o"));
+        passFourDays();
+        assertFalse(isStranger("n"));
+    }
+
+    private void passFourDays() {
+        producers.expire();
+        clock.advance(Duration.ofDays(4));
+        producers.expire();
+    }
+
     private boolean isStranger(String name) {
         return new CheckCandidates(producers, "PG", "T", named.get("s").remoteAddress(), 0, false)
                 .isStranger(named.get(name));

@@ -12,6 +12,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.CheckTransactionStateRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
@@ -163,7 +164,7 @@ class ProducersAtSlavesTest {
 
     /** The stranger rolls back whatever it is asked about. The sender returns after the wait for it, and sends nothing more. */
     @ParameterizedTest
-    @ValueSource(strings = {"failover", "hand-over", "restart"})
+    @ValueSource(strings = {"failover", "hand-over", "restart", "old route"})
     void anotherApplicationRollsNothingBackUnderTheNextMaster(String change) {
         play(
                 (cluster, master) -> {
@@ -203,13 +204,21 @@ class ProducersAtSlavesTest {
                         sendHalf(cluster, sender, master, "C10001" + i);
                     }
                     sendHalf(cluster, sender, master, "R100020");
-                    sender.close();
 
                     switch (change) {
+                        case "old route" -> {
+                            cluster.tellController(
+                                    RequestCode.CONTROLLER_ELECT_MASTER,
+                                    new ElectMasterRequestHeader(
+                                            BrokerHost.CLUSTER, BrokerHost.NAME, 1, true));
+                            cluster.await("another one leads", () -> !cluster.isElected(master));
+                            sendHalf(cluster, sender, master, "R100021");
+                        }
                         case "failover" -> master.kill(ScriptedCluster.FOR_GOOD);
                         case "hand-over" -> master.stop(ScriptedCluster.FOR_GOOD);
                         default -> cluster.brokers.forEach(it -> it.kill(Timeline.SECOND));
                     }
+                    sender.close();
                     cluster.pass(20);
                     BrokerHost next = cluster.leader();
                     announce(cluster, stranger, next, "stranger");
