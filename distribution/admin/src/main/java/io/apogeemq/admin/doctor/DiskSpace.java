@@ -174,9 +174,12 @@ final class DiskSpace implements Check {
                                 Math.round(
                                         (refuses ? limits.refuseRatio() : limits.forceRatio())
                                                 * 100));
+        if (store.log.isEmpty()) {
+            return finding;
+        }
         long logs = sharing.stream().flatMap(it -> it.log.stream()).mapToLong(Log::bytes).sum();
-        long others =
-                store.log.map(it -> it.disk.totalBytes() - it.disk.freeBytes() - logs).orElse(0L);
+        StatusRows.Disk disk = store.log.get().disk;
+        long others = disk.totalBytes() - disk.freeBytes() - logs;
         // A shorter retention would also delete messages on the members that have room.
         return others > logs
                 ? finding.bytes("otherBytes", others)
