@@ -197,13 +197,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             config.bindAddress(),
                             this::followedMaster,
                             gate::isOpen);
-            host.guard()
-                    .mayLackUsersWhile(
-                            () ->
-                                    !gate.isOpen()
-                                            || (!host.isMaster()
-                                                    && (store.isIncomplete()
-                                                            || store.isRestored())));
+            host.guard().mayLackUsersWhile(() -> mayLackUsers(store));
             site = new Site(host, state, duty);
             var stored =
                     node.map(Node::settings)
@@ -378,6 +372,11 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             host.close();
             throw e;
         }
+    }
+
+    private boolean mayLackUsers(MemberStore store) {
+        boolean isBehind = !host.isMaster() && (store.isIncomplete() || store.isRestored());
+        return !gate.isOpen() || (isBehind && !state.journal().hasTablesOfMaster());
     }
 
     // What early features need of later ones, once the broker serves.

@@ -76,6 +76,8 @@ public final class StateJournal {
     private volatile long replayedBelow; // queue offset
     private volatile BooleanSupplier isResigning = () -> false;
 
+    private volatile boolean knowsMaster;
+
     private boolean isHandingOver;
     private boolean wasBatchRefused; // the last one
     private volatile boolean hasEndedBatches; // a new role resets it without the lock
@@ -315,6 +317,7 @@ public final class StateJournal {
                         }
                     }
                     role = Role.FOLLOWING;
+                    knowsMaster = true;
                     tick();
                 });
     }
@@ -329,7 +332,13 @@ public final class StateJournal {
                             file.changed();
                         }
                     }
+                    knowsMaster = true;
                 });
+    }
+
+    /** Whether it has taken at least those tables from a master. Takes no lock. */
+    public boolean hasTablesOfMaster() {
+        return knowsMaster;
     }
 
     /** Applies the changes that the master has confirmed. */

@@ -332,6 +332,7 @@ public final class Guard implements AutoCloseable {
             // Only the secrets that this server has could be guessed here.
             if (now.user(name).isPresent() || authenticator.isNameOfServer(name)) {
                 countWrong(name, from, peer, now);
+                audit.refused(true, name, from, code, WRONG_SIGNATURE);
             }
             throw new RequestRefused(ResponseCode.SERVICE_NOT_AVAILABLE, LACKS_USERS);
         }
