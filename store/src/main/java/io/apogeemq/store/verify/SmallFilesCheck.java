@@ -18,6 +18,7 @@ import java.util.Optional;
  */
 final class SmallFilesCheck {
 
+    private static final String MISSING = "it is missing";
     private static final int CHECKPOINT_BYTES = 4096;
 
     private final StoreFiles files;
@@ -106,7 +107,8 @@ final class SmallFilesCheck {
 
     private void json(Path file) {
         String problem = problemOf(file);
-        if (problem.isEmpty()) {
+        if (problem.isEmpty()
+                || problem.equals(MISSING)) { // it was listed, so it is being replaced
             return;
         }
         Path backup = file.resolveSibling(file.getFileName() + ".bak");
@@ -122,7 +124,7 @@ final class SmallFilesCheck {
             return "read error: " + e.getMessage();
         }
         if (content.isEmpty()) {
-            return "it is missing";
+            return MISSING;
         }
         byte[] bytes = content.get();
         meter.read(bytes.length);

@@ -14,9 +14,15 @@ import io.apogeemq.common.Live;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.SampleStore;
 import io.apogeemq.store.StoreConfig;
+import io.apogeemq.store.file.ForwardingFiles;
+import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.file.StoreLayout;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -167,6 +173,27 @@ class ScrubTest {
             assertTrue(status.isComplete(), status.problem());
             assertEquals(List.of(), status.findings());
         }
+    }
+
+    /** A table's file has another name for a moment while it is replaced. */
+    @Test
+    void raisesNoAlarmForAFileThatIsReplacedMeanwhile() throws Exception {
+        Path table =
+                Files.writeString(
+                        Files.createDirectory(directory.resolve("config")).resolve("a.json"), "{}");
+        var replacing =
+                new ForwardingFiles(StoreFiles.onDisk()) {
+                    @Override
+                    public Optional<byte[]> read(Path path) throws IOException {
+                        return path.equals(table) ? Optional.empty() : super.read(path);
+                    }
+                };
+        var findings = new Findings(1, any -> {});
+        var layout = new StoreLayout(directory, directory.resolve("commitlog"));
+
+        new SmallFilesCheck(replacing, layout, findings, new ReadMeter()).run(0, true);
+
+        assertEquals(List.of(), findings.kept());
     }
 
     @Test

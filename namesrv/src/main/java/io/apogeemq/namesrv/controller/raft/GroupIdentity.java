@@ -30,6 +30,9 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 final class GroupIdentity {
     private static final String MEMBERS_FILE = "current/raft-meta.conf"; // written by Ratis
 
+    /** A node reads the file without this object, and must not find it missing while it is replaced. */
+    private static final Object FILE_LOCK = new Object();
+
     private final RaftConfig config;
     private final AtomicFile file;
     private final boolean hadData;
@@ -71,10 +74,12 @@ final class GroupIdentity {
     }
 
     private static JsonObject saved(RaftConfig config) throws IOException {
-        return fileOf(config)
-                .read(GroupIdentity::isWhole)
-                .map(WireJson::file)
-                .orElseGet(() -> WireJson.object("{}"));
+        synchronized (FILE_LOCK) {
+            return fileOf(config)
+                    .read(GroupIdentity::isWhole)
+                    .map(WireJson::file)
+                    .orElseGet(() -> WireJson.object("{}"));
+        }
     }
 
     /** Whether the data is of an earlier controller of this node, which the plan has dropped. */
@@ -185,14 +190,17 @@ final class GroupIdentity {
     }
 
     private void save(String newOrigin) throws IOException {
-        file.replace(
+        byte[] content =
                 WireJson.bytes(
                         out ->
                                 out.beginObject()
                                         .member("id", config.selfId())
                                         .member("listed", listed())
                                         .member("origin", newOrigin)
-                                        .endObject()));
+                                        .endObject());
+        synchronized (FILE_LOCK) {
+            file.replace(content);
+        }
         origin = newOrigin;
     }
 }

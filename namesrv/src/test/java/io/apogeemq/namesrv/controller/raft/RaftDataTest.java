@@ -4,7 +4,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.CapturedLog;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.error.MqException;
@@ -14,6 +16,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +73,35 @@ class RaftDataTest extends RaftGroupFixture {
 
         assertFails("log can't be written", node.ended());
         assertFalse(node.isLeading());
+    }
+
+    /** A node asks for the data of its controller while that starts. */
+    @Test
+    void aFileThatIsBeingReplacedIsNotReportedAsMissing() throws IOException {
+        stoppedSingleMember();
+        var config =
+                new RaftConfig("test", "n0", peers, folder.resolve("n0"), RaftConfig.Start.JOIN);
+        var identity = new GroupIdentity(config, files("current").get(0).getParent());
+        var isOver = new AtomicBoolean();
+        try (var log = new CapturedLog()) {
+            var asking =
+                    CompletableFuture.runAsync(
+                            () -> {
+                                while (!isOver.get()) {
+                                    assertTrue(RaftNode.hasData(config));
+                                }
+                            });
+            try {
+                for (int i = 0; i < 100; i++) {
+                    identity.save();
+                }
+            } finally {
+                isOver.set(true);
+            }
+            asking.join();
+
+            assertEquals(List.of(), log.warnings());
+        }
     }
 
     @Test
