@@ -14,6 +14,8 @@ import io.apogeemq.e2e.Peer;
 import io.apogeemq.e2e.PeerProcess;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.e2e.replication.BrokerGroup;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,9 +23,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The SDK and Apache's clients drain a master with brokerPermission=4 whose backlog begins with a message that always fails. */
+/** The SDK and Apache's clients drain a closed master whose backlog begins with a message that always fails. */
 @GateOnly
 class ClosedMasterIT {
     private static final String TOPIC = "Orders";
@@ -46,10 +49,12 @@ class ClosedMasterIT {
     private static final List<String> OF_SDK =
             List.of("push", "push-fifo", "simple", "simple-fifo");
 
-    private final Path folder = Install.folderFor(ClosedMasterIT.class);
+    private static final Path FOLDER = Install.folderFor(ClosedMasterIT.class);
 
-    @Test
-    void noKindOfGroupIsStuck() {
+    @ParameterizedTest
+    @ValueSource(strings = {"brokerPermission", "wipeWritePerm"})
+    void noKindOfGroupIsStuck(String way) throws IOException {
+        Path folder = Files.createDirectories(FOLDER.resolve(way));
         try (var servers = new BrokerGroup(folder);
                 var admin =
                         AdminClient.connect(
@@ -68,8 +73,12 @@ class ClosedMasterIT {
                         PeerProcess.start(
                                 Peer.ROCKETMQ_5, folder.resolve("5"), servers.nameServers())) {
             fill(servers, admin, start(servers, "a", 6), start(servers, "b", 6));
-            servers.stop("a"); // which ends the grace for old routes
-            start(servers, "a", 4);
+            if (way.equals("wipeWritePerm")) {
+                servers.admin(way, "-b", "a");
+            } else {
+                servers.stop("a"); // which ends the grace for old routes
+                start(servers, "a", 4);
+            }
             Deadline.awaitServers(
                     () -> admin.topics().findRoute(TOPIC).isPresent(), () -> "no route");
 
