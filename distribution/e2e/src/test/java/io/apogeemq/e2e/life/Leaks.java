@@ -23,6 +23,8 @@ final class Leaks {
                             "|",
                             // A counter is sampled for two hours after its last change.
                             "counters\\.(History|Inflow|Outflow|Tally)$|concurrent\\.Histogram$",
+                            // The samples of the latencies of sends cover the last minute.
+                            "Histogram\\$Snapshot$",
                             // A new topic and its readers are watched for up to an hour.
                             "LogTruncation\\$",
                             // The samples of a group's pace cover the last minute.
@@ -37,6 +39,8 @@ final class Leaks {
                             "QueueRegistry\\$Queue$|QueueOffsets\\$OfTopic$",
                             // Each thread that reads has a fixed number of windows.
                             "\\.(EntryWindow|EntryBuffer)$",
+                            // The paths of queue files have a fixed number of slots.
+                            "QueueFiles\\$Named$",
                             // Each connection has small caches.
                             "\\.(HostAddress|HeaderLayout|KnownValues|FieldTable)$"));
 
