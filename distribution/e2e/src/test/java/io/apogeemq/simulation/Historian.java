@@ -75,7 +75,15 @@ final class Historian {
     void watchCalm() {
         isStopped = true;
         var offset = new UpdateConsumerOffsetRequestHeader(IDLE_GROUP, Producers.TOPIC, 0, 0);
-        client.call(promises.master().address(), RequestCode.UPDATE_CONSUMER_OFFSET, offset);
+        // A master that has just been elected may still refuse it.
+        for (int tries = 0;
+                client.call(promises.master().address(), RequestCode.UPDATE_CONSUMER_OFFSET, offset)
+                        .filter(RoutedClient::isSuccess)
+                        .isEmpty();
+                tries++) {
+            time.check(tries < 20, () -> "no master takes a commit");
+            time.sleep(Timeline.SECOND / 2);
+        }
         time.sleep(3 * Timeline.SECOND); // for the answers to earlier sends
         int terms = promises.terms();
         Set<String> before = Set.copyOf(promises.names());
