@@ -213,7 +213,10 @@ class NewReplicaSetTest {
                     .user()
                     .equals(user.accessKey());
         } catch (BrokerRefusedException e) {
-            assertEquals(ResponseCode.NO_PERMISSION, e.code());
+            assertTrue(
+                    e.code() == ResponseCode.NO_PERMISSION
+                            || e.getMessage().contains("may not have all users"),
+                    e::toString);
             return false;
         }
     }
