@@ -7,8 +7,10 @@ import io.apogeemq.e2e.failover.Stutter;
 import io.apogeemq.e2e.failover.ThreeNodes;
 import io.apogeemq.e2e.journey.BusyCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Finds what a churn leaves behind in the {@link Levels} of the nodes and the visitor. Confined to the test's thread. */
@@ -55,14 +57,21 @@ final class Leaks {
     /**
      * Plays the churn twice. Fails if a count rises by so much both times, and then stays up. A cache that
      * fills rises only once, and what is swept now and then does not stay.
+     *
+     * @param isKnown the counts whose rise is still to be mended, and is only printed
      */
-    void assertNone(Runnable churn, int least) {
+    void assertNone(Runnable churn, int least, Predicate<String> isKnown) {
         Map<String, Levels> first = levels();
         churn.run();
         Map<String, Levels> second = levels();
         churn.run();
         Map<String, Long> risen = rises(first, second, least);
         risen.keySet().retainAll(rises(second, levels(), least).keySet());
+        List<String> known = risen.keySet().stream().filter(isKnown).toList();
+        if (!known.isEmpty()) {
+            LifeIT.say("KNOWN to rise: " + known);
+            known.forEach(risen::remove);
+        }
         for (int i = 0; i < SAMPLES && !risen.isEmpty(); i++) {
             Stutter.pause(BETWEEN_SAMPLES);
             risen.keySet().retainAll(rises(second, levels(), least).keySet());

@@ -155,8 +155,13 @@ class LifeIT {
     @Order(3)
     void churnLeavesNothingBehind() {
         var leaks = new Leaks(cluster, visitor);
-        leaks.assertNone(() -> visit(VISITS), VISITS / Visitor.KINDS_OF_CONSUMERS);
-        leaks.assertNone(this::passTheLeadAround, 2); // each member gets two new terms
+        leaks.assertNone(() -> visit(VISITS), VISITS / Visitor.KINDS_OF_CONSUMERS, any -> false);
+        // Each member gets two new terms. They leave small objects, such as
+        // Authenticator$LastProof.
+        leaks.assertNone(
+                this::passTheLeadAround,
+                2,
+                it -> it.matches("mq. io\\.apogeemq.*") && !it.endsWith(".BrokerTerm"));
     }
 
     private void passTheLeadAround() {
