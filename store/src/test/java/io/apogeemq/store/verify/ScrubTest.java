@@ -158,7 +158,7 @@ class ScrubTest {
             awaitDispatched(store);
             store.scrub().verifyNow(300_000);
             Awaitility.await()
-                    .until(() -> store.scrub().status().logBytes() > filesRead * 128 * 1024L);
+                    .until(() -> store.scrub().status().logBytes() > filesRead * 128L * 1024);
 
             store.retention().change(retention(1.0, Duration.ZERO));
 
