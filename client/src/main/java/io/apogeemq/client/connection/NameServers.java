@@ -108,6 +108,9 @@ public final class NameServers {
             int count = list.addresses().size();
             // A single one has had the whole time.
             Optional<String> again = count > 1 ? late.take() : Optional.empty();
+            if (again.isEmpty() && asked == count && refusal == null) {
+                again = late.unfinished();
+            }
             if (again.isEmpty() && asked == count) {
                 finish();
                 return;

@@ -28,6 +28,13 @@ class ColdNameServersTest {
     }
 
     @Test
+    void aHandshakeThatOutlastsAllAttemptsIsAwaitedIfTheServerHasAnswered() {
+        lookUp(Duration.ofMillis(5500), false).join().release();
+
+        assertEquals(6, seconds());
+    }
+
+    @Test
     void hungOnesCostOneAttemptEach() {
         assertTrue(lookUp(Duration.ofMillis(1), true).isCompletedExceptionally());
         assertTrue(lookUp(Duration.ofHours(1), true).isCompletedExceptionally());
@@ -60,6 +67,11 @@ class ColdNameServersTest {
                     public boolean hasConnectedWithin(String address, Duration time) {
                         long age = clock.nanoTime() - openNanos.get(address);
                         return age >= 0 && age < time.toNanos();
+                    }
+
+                    @Override
+                    public boolean isFinishingHandshake(String address) {
+                        return !areHung && clock.nanoTime() < openNanos.get(address);
                     }
 
                     @Override

@@ -23,6 +23,11 @@ public interface Caller extends AutoCloseable {
         return false;
     }
 
+    /** Whether the server has answered a TLS handshake that has not ended yet. It ends within 10 seconds. */
+    default boolean isFinishingHandshake(String address) {
+        return false;
+    }
+
     /** A view that signs requests; it shares the connections, and closing it closes them. */
     default Caller signingWith(Credentials credentials) {
         return signingWith(() -> credentials);

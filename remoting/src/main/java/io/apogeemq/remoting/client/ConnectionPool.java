@@ -97,6 +97,11 @@ final class ConnectionPool {
                 && System.nanoTime() - known.endedNanos() < time.toNanos();
     }
 
+    boolean isFinishingHandshake(String address) {
+        Opening known = byAddress.get(address);
+        return known != null && known.isFinishingHandshake();
+    }
+
     /** Forgets a connection whose server is shutting down; calls in flight on it complete. */
     void forget(String address, ChannelConnection connection) {
         byAddress.computeIfPresent(
@@ -127,7 +132,7 @@ final class ConnectionPool {
         HostAndPort peer = HostAndPort.parse(address);
         Opening opened = new Opening();
         peer.resolve()
-                .thenCompose(resolved -> dialAndWatch(peer, resolved))
+                .thenCompose(resolved -> dialAndWatch(peer, resolved, opened))
                 .whenComplete(
                         (channel, failure) -> {
                             if (failure == null) {
@@ -141,8 +146,9 @@ final class ConnectionPool {
         return opened;
     }
 
-    private CompletableFuture<Channel> dialAndWatch(HostAndPort peer, InetSocketAddress address) {
-        return dial(peer, address)
+    private CompletableFuture<Channel> dialAndWatch(
+            HostAndPort peer, InetSocketAddress address, Opening opened) {
+        return dial(peer, address, opened)
                 .thenApply(
                         channel -> {
                             MovedNames.watchIfServer(peer, address, channel);
@@ -150,7 +156,8 @@ final class ConnectionPool {
                         });
     }
 
-    private CompletableFuture<Channel> dial(HostAndPort peer, InetSocketAddress address) {
+    private CompletableFuture<Channel> dial(
+            HostAndPort peer, InetSocketAddress address, Opening opened) {
         Optional<Bootstrap> inProcess =
                 ofPeer == null
                         ? Optional.empty()
@@ -162,7 +169,7 @@ final class ConnectionPool {
         if (tls == null) {
             return connect(socket, address, channel -> {});
         }
-        return tls.handshake(peer.host(), peer.port(), loops.allocator())
+        return tls.handshake(peer.host(), peer.port(), loops.allocator(), opened::noteAnswer)
                 .thenCompose(
                         handshake ->
                                 connect(socket, address, handshake::addTo)

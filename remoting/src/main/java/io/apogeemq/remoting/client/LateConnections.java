@@ -40,4 +40,11 @@ public final class LateConnections {
         }
         return Optional.empty();
     }
+
+    /** For when all have failed: a server whose handshake this process has yet to finish, as on a busy machine. */
+    public Optional<String> unfinished() {
+        return halfTimeNanos.keySet().stream()
+                .filter(it -> !taken.contains(it) && caller.isFinishingHandshake(it))
+                .findFirst();
+    }
 }

@@ -16,6 +16,7 @@ final class Opening extends CompletableFuture<ChannelConnection> {
     private final Queue<BiConsumer<ChannelConnection, Throwable>> waiting = new ArrayDeque<>(1);
     private volatile boolean isDrained; // both are written under this lock
     private volatile long endedNanos;
+    private volatile boolean isAnswered;
 
     Opening() {
         whenComplete((connection, failure) -> drain());
@@ -35,6 +36,15 @@ final class Opening extends CompletableFuture<ChannelConnection> {
     /** Whether a request would overtake none. */
     boolean isDrained() {
         return isDrained;
+    }
+
+    /** The server has answered the beginning of a TLS handshake. */
+    void noteAnswer() {
+        isAnswered = true;
+    }
+
+    boolean isFinishingHandshake() {
+        return isAnswered && !isDrained;
     }
 
     /** Valid once it is drained. */

@@ -146,6 +146,11 @@ public final class RemotingClient implements Caller {
     }
 
     @Override
+    public boolean isFinishingHandshake(String address) {
+        return connections.isFinishingHandshake(address);
+    }
+
+    @Override
     public void disconnect(String address) {
         openConnection(address).ifPresent(Connection::close);
     }

@@ -36,6 +36,11 @@ record SigningCaller(Caller unsigned, Supplier<Credentials> credentials) impleme
     }
 
     @Override
+    public boolean isFinishingHandshake(String address) {
+        return unsigned.isFinishingHandshake(address);
+    }
+
+    @Override
     public void disconnect(String address) {
         unsigned.disconnect(address);
     }

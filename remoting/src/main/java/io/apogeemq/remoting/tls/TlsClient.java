@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
@@ -98,9 +99,18 @@ public final class TlsClient implements AutoCloseable {
         context.get();
     }
 
-    /** Makes what a new connection needs, without blocking. Fails with a {@link TlsException}. */
+    /**
+     * Makes what a new connection needs, without blocking. Fails with a {@link TlsException}.
+     *
+     * @param onAnswer runs when the server has answered, and this process has work to do
+     */
     public CompletableFuture<Handshake> handshake(
-            String host, int port, ByteBufAllocator allocator) {
+            String host, int port, ByteBufAllocator allocator, Runnable onAnswer) {
+        Executor tasks =
+                task -> {
+                    onAnswer.run();
+                    thread.execute(task);
+                };
         var made = new CompletableFuture<Handshake>();
         Runnable make =
                 () -> {
@@ -108,7 +118,7 @@ public final class TlsClient implements AutoCloseable {
                         made.complete(
                                 new Handshake(
                                         context.get()
-                                                .newHandler(allocator, bare(host), port, thread)));
+                                                .newHandler(allocator, bare(host), port, tasks)));
                     } catch (RuntimeException e) {
                         made.completeExceptionally(e);
                     }

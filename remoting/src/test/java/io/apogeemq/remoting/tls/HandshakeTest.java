@@ -9,6 +9,8 @@ import io.apogeemq.common.CapturedLog;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.remoting.client.RemotingClient;
+import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.transport.Channels;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.netty.buffer.Unpooled;
@@ -18,9 +20,12 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,6 +183,33 @@ class HandshakeTest {
                             && warnings.stream().allMatch(it -> it.startsWith("refused a")),
                     "seed " + seed + ": " + warnings);
         }
+    }
+
+    @Test
+    void aClientKnowsWhetherTheServerHasAnsweredItsHandshake() throws IOException {
+        try (var echo = new EchoPort(Map.of());
+                var between = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                RemotingClient secure = echo.client(ClientTls.unverified())) {
+            String address = "127.0.0.1:" + between.getLocalPort();
+            secure.oneway(address, RemotingCommand.request(1, CommandHeader.EMPTY));
+            Socket client = between.accept();
+            sockets.add(client);
+            port = echo.port();
+            Socket server = send(readRecord(client));
+            assertFalse(secure.isFinishingHandshake(address));
+
+            client.getOutputStream().write(readRecord(server));
+            await().until(() -> secure.isFinishingHandshake(address));
+
+            client.close();
+            await().until(() -> !secure.isFinishingHandshake(address));
+        }
+    }
+
+    private static byte[] readRecord(Socket from) throws IOException {
+        byte[] header = from.getInputStream().readNBytes(5);
+        byte[] rest = from.getInputStream().readNBytes(ByteBuffer.wrap(header).getChar(3));
+        return ByteBuffer.allocate(header.length + rest.length).put(header).put(rest).array();
     }
 
     @Test
