@@ -264,8 +264,14 @@ final class MessageChecks {
                         + (live.autoCreateTopics() ? "" : ", or set autoCreateTopicEnable=true"));
     }
 
+    /** As with a send-back, a group can give a message up although its retry topic is read-only. */
+    private boolean takesRetries(TopicConfig topic) {
+        String name = topic.topicName();
+        return topic.isReadable() && TopicName.isRetry(name) && retries.hasGroup(name);
+    }
+
     private void requireWritable(TopicConfig topic) {
-        if (!topic.isWritable() && !topics.graces().isStillOpen(topic)) {
+        if (!topic.isWritable() && !topics.graces().isStillOpen(topic) && !takesRetries(topic)) {
             throw new RequestRefused(
                     ResponseCode.NO_PERMISSION,
                     "the topic["

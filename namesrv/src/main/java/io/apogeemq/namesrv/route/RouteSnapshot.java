@@ -145,7 +145,7 @@ final class RouteSnapshot {
     }
 
     /**
-     * Opens a retry topic that {@code wipeWritePerm} has closed on all its masters. Apache's orderly consumers give a
+     * Opens a retry topic that is read-only on all its masters, whatever has closed it. Apache's orderly consumers give a
      * message up by a send to it, and would otherwise never get past that message.
      */
     TopicPlacement withWayForRetries(TopicPlacement topic) {
@@ -159,7 +159,7 @@ final class RouteSnapshot {
                 if (QueuePermission.isWritable(placed.queues().perm())) {
                     return topic;
                 }
-                opened = opened.with(placed.closedForWriting(false));
+                opened = opened.with(placed.writableIfReadable());
             }
         }
         return opened;

@@ -71,6 +71,13 @@ final class TopicOnBroker {
         return closed == isClosedForWriting ? this : new TopicOnBroker(registered, closed, mapping);
     }
 
+    /** For one answer, not for the registry. */
+    TopicOnBroker writableIfReadable() {
+        return QueuePermission.isReadable(registered.perm())
+                ? open(registered.withPerm(registered.perm() | QueuePermission.WRITE), mapping)
+                : this;
+    }
+
     boolean isSameRegistration(TopicOnBroker other) {
         return registered.equals(other.registered) && mapping.equals(other.mapping);
     }

@@ -97,6 +97,25 @@ class ClosedMasterTest {
     }
 
     @Test
+    void aRetryTopicThatIsReadOnlyItselfStillTakesWhatItsGroupGivesUp() {
+        patient.operate("updateBrokerConfig -c Cluster -k brokerPermission -v 6");
+        patient.operate("updateSubGroup -c Cluster -g G");
+        patient.operate(
+                "updateTopicPerm -b "
+                        + patient.admin().cluster().master("a").address()
+                        + " -t "
+                        + RETRIES
+                        + " -p 4");
+        servers.stop("a");
+        servers.start("a", "brokerName=a", NO_DELAY);
+        awaitWritable("a");
+
+        patient.send(RETRIES, "given up");
+
+        assertEquals(1, stored("a", RETRIES));
+    }
+
+    @Test
     void besideAnOpenMasterItTakesDeadLettersAndTheRetriesOfGoAndCpp() {
         patient.createTopic(RETRIES, 1, "b");
         awaitWritable("b");

@@ -7,6 +7,7 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,7 +54,7 @@ class ClosedMasterIT {
     private static final Path FOLDER = Install.folderFor(ClosedMasterIT.class);
 
     @ParameterizedTest
-    @ValueSource(strings = {"brokerPermission", "wipeWritePerm"})
+    @ValueSource(strings = {"brokerPermission", "wipeWritePerm", "updateTopicPerm", "brokerDrain"})
     void noKindOfGroupIsStuck(String way) throws IOException {
         Path folder = Files.createDirectories(FOLDER.resolve(way));
         try (var servers = new BrokerGroup(folder);
@@ -73,11 +75,20 @@ class ClosedMasterIT {
                         PeerProcess.start(
                                 Peer.ROCKETMQ_5, folder.resolve("5"), servers.nameServers())) {
             fill(servers, admin, start(servers, "a", 6), start(servers, "b", 6));
+            CompletableFuture<String> closing = CompletableFuture.completedFuture("");
             if (way.equals("wipeWritePerm")) {
                 servers.admin(way, "-b", "a");
+            } else if (way.equals("brokerDrain")) {
+                closing =
+                        CompletableFuture.supplyAsync(
+                                () -> servers.admin(way, "-b", "a", "--routeWait", "1"));
+                Deadline.awaitServers(() -> isReadOnlyOnA(admin), () -> "the drain does not begin");
             } else {
+                if (way.equals("updateTopicPerm")) {
+                    closeTopics(admin, admin.cluster().master("a").address());
+                }
                 servers.stop("a"); // which ends the grace for old routes
-                start(servers, "a", 4);
+                start(servers, "a", way.equals("brokerPermission") ? 4 : 6);
             }
             Deadline.awaitServers(
                     () -> admin.topics().findRoute(TOPIC).isPresent(), () -> "no route");
@@ -115,6 +126,8 @@ class ClosedMasterIT {
                         return bodies.isEmpty();
                     },
                     () -> "stuck: " + bodies.keySet());
+            Deadline.awaitServers(closing::isDone, () -> "the drain does not end");
+            closing.join();
         }
     }
 
@@ -159,6 +172,26 @@ class ClosedMasterIT {
                 producer.send(Message.builder(TOPIC).body(i == 0 ? "poison" : "m" + i).build());
             }
         }
+    }
+
+    private static boolean isReadOnlyOnA(AdminClient admin) {
+        return admin.topics().route(TOPIC).queueDatas().stream()
+                .anyMatch(
+                        it ->
+                                it.brokerName().equals("a")
+                                        && !QueuePermission.isWritable(it.perm()));
+    }
+
+    private static void closeTopics(AdminClient admin, String master) {
+        Stream.concat(OF_SDK.stream(), OF_APACHE.stream())
+                .flatMap(it -> Stream.of(TOPIC, GroupName.retryTopic(it)))
+                .distinct()
+                .forEach(
+                        it ->
+                                admin.topics()
+                                        .update(
+                                                master,
+                                                TopicConfig.of(it, 1, 1, QueuePermission.READ)));
     }
 
     private static boolean hasGivenUp(AdminClient admin, String group) {
