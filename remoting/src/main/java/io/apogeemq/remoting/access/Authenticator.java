@@ -36,9 +36,12 @@ final class Authenticator {
         private IpAddress address;
     }
 
+    /** Static, since the io threads outlive the guards of many roles. */
+    private static final ThreadLocal<LastProof> LAST_PROOFS =
+            ThreadLocal.withInitial(LastProof::new);
+
     private final List<Credentials> inner;
     private final List<User> servers;
-    private final ThreadLocal<LastProof> lastProofs = ThreadLocal.withInitial(LastProof::new);
     private final Scheme<Forwarded> signedDate = this::isSigned;
 
     Authenticator(AccessConfig config) {
@@ -77,7 +80,7 @@ final class Authenticator {
 
     /** The client's address, which is parsed only when it differs from the last one. */
     IpAddress address(Forwarded client) {
-        LastProof last = lastProofs.get();
+        LastProof last = LAST_PROOFS.get();
         if (last.address == null || !last.addressText.equals(client.address())) {
             last.address = IpAddress.parse(client.address().split("%", 2)[0]); // without a scope
             last.addressText = client.address();
@@ -112,7 +115,7 @@ final class Authenticator {
 
     @SuppressWarnings("ReferenceEquality") // a secret is always the same object
     private boolean isSigned(Forwarded client, String secret) {
-        LastProof last = lastProofs.get();
+        LastProof last = LAST_PROOFS.get();
         if (secret == last.secret && isSame(client, last.client)) {
             return true;
         }
