@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 final class Resignation {
     private static final Duration STEP = Duration.ofMillis(10);
     private static final int MAX_STEPS = 30;
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final int NO_EPOCH = -1;
 
     private final RoleKeeper.Broker broker;

@@ -140,6 +140,7 @@ public final class RoleKeeper implements AutoCloseable {
     private final Resignation resignation;
     private final InSyncNegotiation negotiation;
     private final PlannedStop stop;
+    private final LastingProblem problem;
     private final Clock clock;
     private final long processStartNanos;
     private final Loop thread;
@@ -151,7 +152,6 @@ public final class RoleKeeper implements AutoCloseable {
     private volatile Assignment assignment = Assignment.NONE;
     private volatile int comparedEpoch; // the latest that began with a comparison of logs
     private volatile boolean movesAsPlanned; // stays set: a restarted controller may not know it
-    private volatile String lastProblem = "";
     private volatile long inSyncNanos; // when the controller last had this broker in sync
     private volatile boolean isOutOfSync;
     private volatile boolean canStandIn;
@@ -178,6 +178,8 @@ public final class RoleKeeper implements AutoCloseable {
         this.processStartNanos = machine.watch().startNanos();
         this.reportDueNanos = clock.nanoTime() + FIRST_REPORT.toNanos();
         this.masterSeenNanos = clock.nanoTime();
+        this.problem =
+                new LastingProblem(log, "no decision from the controller, trying again", clock);
         this.handOver = new HandOver(clock);
         this.leadReturn = new LeadReturn(clock, config.clients());
         this.resignation = new Resignation(broker, clock);
@@ -230,7 +232,7 @@ public final class RoleKeeper implements AutoCloseable {
 
     /** Why the last heartbeat has brought no decision; empty if it has. */
     public String problem() {
-        return lastProblem;
+        return problem.text();
     }
 
     /** For how long the controller has had this broker outside the in-sync set; usually zero. */
@@ -370,14 +372,13 @@ public final class RoleKeeper implements AutoCloseable {
             stop.endHandOver();
         }
         reportWaiting(text);
-        if (!text.equals(lastProblem) && !isClosing) {
-            lastProblem = text;
-            log.warn("no decision from the controller, trying again why={}", text);
+        if (!isClosing) {
+            problem.note(text);
         }
     }
 
     /** A broker without a role has no open port, so the doctor would take it for stopped. */
-    private void reportWaiting(String problem) {
+    private void reportWaiting(String why) {
         if (clock.nanoTime() - reportDueNanos < 0 || isClosing) {
             return;
         }
@@ -387,7 +388,7 @@ public final class RoleKeeper implements AutoCloseable {
                         identity.brokerName(),
                         identity.address(),
                         config.controllers().get(0),
-                        problem);
+                        why);
         for (String nameServer : broker.nameServersWhileWaiting()) {
             client.oneway(
                     nameServer,
@@ -436,7 +437,7 @@ public final class RoleKeeper implements AutoCloseable {
         } else {
             leadWithoutLease(now);
         }
-        lastProblem = "";
+        problem.end();
     }
 
     private ControllerHeartbeatRequestHeader report(boolean isLeaving) {
@@ -561,6 +562,7 @@ public final class RoleKeeper implements AutoCloseable {
     private void resign(String why) {
         log.info("handing over the lead broker={} why={}", identity.brokerName(), why);
         movesAsPlanned = true;
+        broker.slaves(leadingEpoch()).ifPresent(it -> it.expectLeaving(Resignation.PATIENCE));
         resignation.begin(leadingEpoch());
         wake();
     }

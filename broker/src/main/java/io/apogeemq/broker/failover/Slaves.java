@@ -1,5 +1,6 @@
 package io.apogeemq.broker.failover;
 
+import java.time.Duration;
 import java.util.Set;
 
 /** The slaves of an elected master, by id, as far as they concern the controller. */
@@ -18,6 +19,9 @@ public interface Slaves {
 
     /** These are on sick nodes. They stay out of sync while there are enough others. */
     void avoid(Set<Long> ids);
+
+    /** The master hands over, so all of them may turn to its successor within this time. */
+    void expectLeaving(Duration within);
 
     /** These are in sync, and the controller can no longer grant an earlier proposal. */
     void grant(Set<Long> inSync);

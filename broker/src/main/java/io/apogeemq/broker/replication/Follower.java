@@ -1,6 +1,7 @@
 package io.apogeemq.broker.replication;
 
 import io.apogeemq.broker.config.BrokerIdentity;
+import io.apogeemq.broker.failover.LastingProblem;
 import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.feature.FeatureHost;
@@ -57,6 +58,7 @@ public final class Follower implements AutoCloseable {
     private final Clock clock;
     private final Machine machine;
     private final LastChange lastChange;
+    private final LastingProblem problem;
     private final Loop thread;
 
     private volatile State state = new State("looking for the master", Optional.empty());
@@ -69,7 +71,6 @@ public final class Follower implements AutoCloseable {
     private long connectedNanos; // confined to ha-follow
     private long pauseNanos; // between attempts; confined to ha-follow
     private long dueNanos; // of the next attempt; confined to ha-follow
-    private String lastProblem = ""; // confined to ha-follow
     private boolean hasEnded; // confined to ha-follow: the store is about to be changed
     private volatile boolean isClosing;
 
@@ -112,6 +113,8 @@ public final class Follower implements AutoCloseable {
         this.machine = host.machine();
         this.clock = machine.clock();
         this.lastChange = new LastChange(clock, "became a slave");
+        this.problem =
+                new LastingProblem(log, "not following a master, trying again every second", clock);
         this.thread = host.loop(TASK, this::turn, "this slave no longer follows its master");
     }
 
@@ -170,6 +173,11 @@ public final class Follower implements AutoCloseable {
                 completeMillis = stream.completeMillis();
             }
         } catch (IOException | RuntimeException e) { // also a store that takes nothing more
+            // At once if the master only dropped it, but not if e.g. our disk is full.
+            if (clock.nanoTime() - connectedNanos > RETRY.toNanos()) {
+                isHurried = true;
+                problem.end();
+            }
             problem(
                     "the connection to the master ended: "
                             + (stream.isSilent(silenceLimit.get()) ? "it is silent" : reason(e)),
@@ -177,11 +185,6 @@ public final class Follower implements AutoCloseable {
             if (epochs.isEmpty() && !site.isStandby()) {
                 // The last messages may be acknowledged, and no elected master will say so.
                 store.confirmUpTo(store.offsets().max());
-            }
-            // At once if the master only dropped it, but not if e.g. our disk is full.
-            if (clock.nanoTime() - connectedNanos > RETRY.toNanos()) {
-                isHurried = true;
-                lastProblem = "";
             }
         }
     }
@@ -360,8 +363,7 @@ public final class Follower implements AutoCloseable {
         if (!isClosing) {
             store.failingTasks().failed(TASK, text);
         }
-        if (!text.equals(lastProblem) && !isClosing) {
-            lastProblem = text;
+        if (!isClosing && problem.note(text)) {
             lastChange.note(text);
             log.warn("not following a master, trying again every second why={}", text);
         }

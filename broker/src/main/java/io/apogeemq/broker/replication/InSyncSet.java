@@ -4,6 +4,7 @@ import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.failover.Leadership;
 import io.apogeemq.broker.failover.Slaves;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -64,6 +65,7 @@ final class InSyncSet implements Replicas, Slaves {
 
     private final AtomicLong neededEnd = new AtomicLong(); // see mustConfirm
     private volatile Set<Long> eligible = Set.of(); // written by: heartbeat
+    private volatile Deadline handOver; // null before the first; written by: heartbeat
     private final SlowSlaves slow; // guarded by lock
     private Set<Long> sick = Set.of(); // ids that the controller names; guarded by lock
     private boolean isClosed; // guarded by lock
@@ -310,6 +312,8 @@ final class InSyncSet implements Replicas, Slaves {
         }
         if (isInSync) {
             log.info("slave is in sync slave={} why={} inSync={}", replica.address, why, inSync);
+        } else if (handOver != null && !handOver.hasPassed()) {
+            log.info("slave has left during a hand-over slave={} why={}", replica.address, why);
         } else {
             log.warn(
                     "slave is no longer in sync slave={} why={} inSync={}",
@@ -450,6 +454,11 @@ final class InSyncSet implements Replicas, Slaves {
     public void avoid(Set<Long> ids) {
         update(() -> sick = ids);
         dropSlow();
+    }
+
+    @Override
+    public void expectLeaving(Duration within) {
+        handOver = Deadline.after(within, clock);
     }
 
     @Override

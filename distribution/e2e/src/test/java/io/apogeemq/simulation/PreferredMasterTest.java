@@ -40,6 +40,33 @@ class PreferredMasterTest {
     }
 
     @Test
+    void plannedHandOversLogNoWarningButADeadMasterDoes() {
+        play(
+                (cluster, preferred) -> {
+                    cluster.send(preferred, 1);
+                    for (long id : List.of(1L, 2L, 3L, 2L, 1L, 3L)) {
+                        var header =
+                                new ElectMasterRequestHeader(
+                                        BrokerHost.CLUSTER, BrokerHost.NAME, id, true);
+                        Runnable handOver =
+                                () -> {
+                                    cluster.tellController(
+                                            RequestCode.CONTROLLER_ELECT_MASTER, header);
+                                    cluster.pass(4);
+                                };
+                        assertEquals(List.of(), SimulationLog.warningsOf(handOver));
+                    }
+
+                    cluster.restartControllers(10 * Timeline.SECOND);
+                    preferred.kill(ScriptedCluster.FOR_GOOD);
+
+                    String warnings = SimulationLog.warningsOf(() -> cluster.pass(4)).toString();
+                    assertTrue(warnings.contains("not following a master"), warnings);
+                    assertTrue(warnings.contains("no decision from the controller"), warnings);
+                });
+    }
+
+    @Test
     void oneWaySendsArriveOnceAndInOrderWhileTheLeadReturns() {
         for (boolean asksPreferred : List.of(false, true)) {
             play(

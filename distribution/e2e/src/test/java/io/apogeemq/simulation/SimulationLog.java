@@ -5,6 +5,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
+import io.apogeemq.common.CapturedLog;
+import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /** Prints the logs of all servers with the simulated time and host, or silences them. */
@@ -25,6 +27,19 @@ final class SimulationLog extends AppenderBase<ILoggingEvent> {
     protected void append(ILoggingEvent event) {
         System.out.println(time.position() + ' ' + event.getFormattedMessage());
         System.out.print(ThrowableProxyUtil.asString(event.getThrowableProxy()));
+    }
+
+    /** The warnings and errors of all servers while this runs. */
+    static List<String> warningsOf(Runnable work) {
+        Logger root = (Logger) LoggerFactory.getLogger("io.apogeemq");
+        Level before = root.getLevel();
+        root.setLevel(before.isGreaterOrEqual(Level.WARN) ? Level.WARN : before);
+        try (var log = new CapturedLog()) {
+            work.run();
+            return log.warnings();
+        } finally {
+            root.setLevel(before);
+        }
     }
 
     void close() {
