@@ -4,6 +4,7 @@ import io.apogeemq.broker.RoleState.Phase;
 import io.apogeemq.broker.RoleState.Role;
 import io.apogeemq.broker.config.BrokerConfigKeys.BrokerRole;
 import io.apogeemq.broker.config.LookupKeys;
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.failover.Election;
 import io.apogeemq.broker.failover.FailoverConfig;
 import io.apogeemq.broker.failover.Leadership;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -94,7 +96,7 @@ final class ElectedMember implements RoleKeeper.Broker {
     }
 
     Election election() {
-        return new Election(keeper::master, epochs, keeper::wake);
+        return new Election(keeper::master, epochs, keeper::wake, keeper::dispute);
     }
 
     /** This broker leads from an offset on; everything below must be on disk. */
@@ -221,6 +223,16 @@ final class ElectedMember implements RoleKeeper.Broker {
     @Override
     public long origin() {
         return epochs.all().isEmpty() ? logEnd() : epochs.all().get(0).startOffset();
+    }
+
+    @Override
+    public int minCopies() {
+        return broker.settings().intOf(ReplicationKeys.MIN_IN_SYNC_REPLICAS);
+    }
+
+    @Override
+    public OptionalLong sharedEnd() {
+        return broker.isMaster() ? OptionalLong.empty() : OptionalLong.of(epochs.sharedEnd());
     }
 
     @Override

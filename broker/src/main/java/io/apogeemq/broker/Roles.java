@@ -386,6 +386,11 @@ final class Roles implements AutoCloseable {
         return state.phase();
     }
 
+    /** False once the last term of a master has ended. */
+    boolean isMaster() {
+        return state.isMaster();
+    }
+
     /** The latest term. It may have ended, unless the phase is {@link Phase#SERVING}. */
     Optional<BrokerTerm> term() {
         return Optional.ofNullable(term);

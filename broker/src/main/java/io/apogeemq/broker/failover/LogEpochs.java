@@ -28,6 +28,7 @@ public final class LogEpochs {
     private final AtomicFile coldStartFile;
     private volatile long coldStart;
     private volatile List<Epoch> epochs;
+    private volatile long sharedEnd = Long.MAX_VALUE;
 
     /** Reads the file in the directory of the store. */
     public LogEpochs(DurableFiles files, Path storeDir) {
@@ -49,10 +50,25 @@ public final class LogEpochs {
     public void begin(int epoch, long logEnd) throws IOException {
         file.add(new Epoch(epoch, logEnd));
         epochs = file.epochs();
+        sharedEnd = Math.min(sharedEnd, logEnd);
+    }
+
+    /** A term of this broker as master is over, and has acknowledged nothing behind an offset. */
+    public void end(long copiedEnd) {
+        sharedEnd = Math.max(sharedEnd, copiedEnd);
+    }
+
+    /**
+     * This broker has written the log behind this offset as master, and has acknowledged none of it for lack of a second
+     * copy. That is known until it restarts or follows another master.
+     */
+    public long sharedEnd() {
+        return sharedEnd;
     }
 
     /** Takes over the epochs of a master whose log begins with all of this one. */
     public void copy(BrokerEpochs ofMaster) throws IOException {
+        sharedEnd = Long.MAX_VALUE;
         List<Epoch> copied =
                 ofMaster.epochs().stream()
                         .map(it -> new Epoch(it.number(), it.startOffset()))

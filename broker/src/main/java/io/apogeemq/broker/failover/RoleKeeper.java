@@ -8,6 +8,7 @@ import io.apogeemq.common.concurrent.FailingTasks;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -17,6 +18,7 @@ import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.controller.GetReplicaInfoRequestHeader;
@@ -30,8 +32,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -46,6 +50,7 @@ import org.slf4j.LoggerFactory;
  *   this broker, as before       renew the lease; report changes of the in-sync set; resign if it is time
  *   another broker               follow it
  *   nobody                       ask for an election
+ *   a dispute                    give up any role, and show the log
  * </pre>
  *
  * <p>Threads: owns {@code heartbeat}, which waits for the controller, but not for changes of the role.
@@ -121,6 +126,12 @@ public final class RoleKeeper implements AutoCloseable {
         /** Where the first epoch of its log begins. */
         long origin();
 
+        /** The setting {@code minInSyncReplicas}. */
+        int minCopies();
+
+        /** {@link LogEpochs#sharedEnd}; empty while it is in a master's term. */
+        OptionalLong sharedEnd();
+
         /** Reads its store; empty if that may have been closed meanwhile. */
         <T> Optional<T> fromOpenStore(Function<MessageStore, T> read);
 
@@ -134,7 +145,9 @@ public final class RoleKeeper implements AutoCloseable {
     private final Caller client;
     private final ControllerClient controller;
     private final Membership membership;
-    private final Optional<Testimony> testimony; // on a node
+    private final boolean isOnNode;
+    private final Testimony testimony;
+    private final AtomicInteger disputedEpoch = new AtomicInteger(); // until the next heartbeat
     private final HandOver handOver;
     private final LeadReturn leadReturn;
     private final Resignation resignation;
@@ -187,14 +200,15 @@ public final class RoleKeeper implements AutoCloseable {
         this.controller = new ControllerClient(client, config.controllers(), clock);
         this.stop = new PlannedStop(identity.brokerName(), broker, controller::areMostDown, clock);
         this.negotiation = new InSyncNegotiation(identity.brokerName(), controller);
+        this.isOnNode = seat.isPresent();
         this.membership =
                 new Membership(
                         identity,
                         new IdentityFile(files, config.identityFile(), identity),
                         controller,
-                        seat.isPresent(),
+                        isOnNode,
                         clock);
-        this.testimony = seat.map(it -> new Testimony(identity, it, broker, controller));
+        this.testimony = new Testimony(identity, seat, broker, controller);
         this.thread =
                 machine.loop(
                         TASK,
@@ -213,6 +227,11 @@ public final class RoleKeeper implements AutoCloseable {
     public void wake() {
         isWoken = true;
         thread.wake();
+    }
+
+    /** Asks the controller to let the logs decide, since this master lacks confirmed messages. Any thread. */
+    public void dispute(Master lacking) {
+        disputedEpoch.set(lacking.epoch());
     }
 
     /** The current master; empty if there is none, or if it is this broker. */
@@ -311,8 +330,8 @@ public final class RoleKeeper implements AutoCloseable {
             if (!isRegistered) {
                 controller.forgetHeartbeat();
                 id = membership.register(broker);
-                if (testimony.isPresent()) {
-                    testimony.get().useStore(membership.storeKey());
+                if (isOnNode) {
+                    testimony.useStore(membership.storeKey());
                 }
                 isRegistered = true;
             }
@@ -401,23 +420,26 @@ public final class RoleKeeper implements AutoCloseable {
         long sent = clock.nanoTime();
         boolean hasResigned = hasResignedFrom(leadingEpoch());
         boolean isLeaving = stop.hasBegun() && (leadingEpoch() == 0 || hasResigned);
-        Optional<ControllerAnswer> answered =
-                ControllerAnswer.read(controller.beat(report(isLeaving)));
+        Response response = controller.beat(report(isLeaving));
+        if (ControllerHeartbeatResponseHeader.isDisputed(response.fields())) {
+            giveUpRole();
+            testimony.giveInDispute(id);
+            waitFor("a member disputes the master, so the logs are compared");
+            return;
+        }
+        Optional<ControllerAnswer> answered = ControllerAnswer.read(response);
         if (hasResigned) { // asks for the election at once
             answered = answered.filter(it -> it.master().masterEpoch() != leadingEpoch());
         }
-        if (answered.isEmpty()
-                && !hasResigned
-                && testimony.isPresent()
-                && mustWait(testimony.get())) {
+        if (answered.isEmpty() && !hasResigned && mustWait()) {
             return;
         }
         ControllerAnswer now = answered.isPresent() ? answered.get() : elect();
-        requireOurs(now.master());
-        if (testimony.filter(Testimony::wasAsked).isPresent()) {
+        requireOurs(now);
+        if (testimony.wasAsked()) {
             comparedEpoch = now.master().masterEpoch();
         }
-        testimony.ifPresent(Testimony::end);
+        testimony.end();
         if (!isOutOfSync) {
             inSyncNanos = sent;
         }
@@ -459,11 +481,13 @@ public final class RoleKeeper implements AutoCloseable {
                 slaves.map(Slaves::eligible).orElse(Set.of()),
                 isPreferred && !broker.isBuildingTimerWheel(),
                 hasResignedFrom(broker.epoch()),
-                testimony.isPresent() ? broker.standing() : Standing.ELSEWHERE,
+                isOnNode ? broker.standing() : Standing.ELSEWHERE,
                 broker.origin(),
                 slaves.map(Slaves::slow).orElse(Set.of()),
                 slaves.map(Slaves::suspected).orElse(Set.of()),
-                broker.writeStall().toMillis());
+                broker.writeStall().toMillis(),
+                isOnNode || broker.minCopies() > 1 ? broker.minCopies() : 0,
+                disputedEpoch.getAndSet(0));
     }
 
     private void follow(MasterHeader named, boolean isLeaving) {
@@ -568,8 +592,8 @@ public final class RoleKeeper implements AutoCloseable {
     }
 
     /** Logs must stand still while they are compared, so no master goes on. */
-    private boolean mustWait(Testimony witness) throws IOException {
-        Optional<Undecided> undecided = witness.give(id);
+    private boolean mustWait() throws IOException {
+        Optional<Undecided> undecided = testimony.give(id);
         if (undecided.isPresent()) {
             giveUpRole();
             waitFor(identity.brokerName() + ' ' + undecided.get().text());
@@ -590,14 +614,19 @@ public final class RoleKeeper implements AutoCloseable {
     }
 
     /** A controller that has lost its data may have begun again with other brokers. */
-    private void requireOurs(MasterHeader named) throws IOException {
+    private void requireOurs(ControllerAnswer now) throws IOException {
+        MasterHeader named = now.master();
         if (named.masterBrokerId() == id && !named.masterAddress().equals(identity.address())) {
             throw new IOException(
                     "broker '" + named.masterAddress() + "' has the id '" + id + "' of this one");
         }
-        // On nodes the logs have had their say, and a slave keeps what its master lacks.
-        boolean mayFollow = testimony.isPresent() && named.masterBrokerId() != id;
+        // The logs will have their say, and a slave keeps what its master lacks.
+        boolean isSlave = named.masterBrokerId() != id;
+        boolean mayFollow = isSlave && (isOnNode || now.header().hearsDisputes());
         if (named.masterEpoch() < broker.epoch() && !mayFollow) {
+            if (!isSlave) { // the controllers have forgotten the elections that replaced it
+                disputedEpoch.set(named.masterEpoch());
+            }
             throw new IOException(
                     "its master has epoch '"
                             + named.masterEpoch()

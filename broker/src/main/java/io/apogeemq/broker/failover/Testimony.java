@@ -17,13 +17,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Shows the log of a node's broker to the controller while its replica set has no master, and looks for the records
- * that the other members show.
+ * Shows a broker's log to the controller, and looks for the records that the other members show. That happens while a
+ * master is disputed, and on nodes also while there is none.
  *
  * <p>Threads: confined to {@code heartbeat}.
  */
@@ -31,7 +32,7 @@ final class Testimony {
     private static final byte[] NO_BODY = {};
 
     private final BrokerIdentity identity;
-    private final NodeSeat seat;
+    private final Optional<NodeSeat> seat;
     private final RoleKeeper.Broker broker;
     private final ControllerClient controller;
     private Optional<Undecided> asked = Optional.empty();
@@ -40,7 +41,7 @@ final class Testimony {
 
     Testimony(
             BrokerIdentity identity,
-            NodeSeat seat,
+            Optional<NodeSeat> seat,
             RoleKeeper.Broker broker,
             ControllerClient controller) {
         this.identity = identity;
@@ -53,13 +54,34 @@ final class Testimony {
         storeKey = key;
     }
 
-    /** Returns why this broker must wait. The log is read only if the last answer has asked for it. */
+    /** For a set without a master. Returns why this broker must wait. */
     Optional<Undecided> give(long id) throws IOException {
+        if (seat.isEmpty()) {
+            return Optional.empty();
+        }
+        show(id, Long.MAX_VALUE);
+        wasAsked |= asked.isPresent();
+        return asked;
+    }
+
+    /** A master shows nothing until its term has ended, since it could still confirm more. */
+    void giveInDispute(long id) throws IOException {
+        OptionalLong sharedEnd = broker.sharedEnd();
+        if (sharedEnd.isPresent()) {
+            show(id, sharedEnd.getAsLong());
+        }
+    }
+
+    /** The log is read only if the last answer has asked for it. */
+    private void show(long id, long below) throws IOException {
         var header =
                 new ElectMasterRequestHeader(
                         identity.clusterName(), identity.brokerName(), id, false);
         byte[] body =
-                asked.flatMap(it -> broker.fromOpenStore(store -> describe(id, store, it.logs())))
+                asked.flatMap(
+                                it ->
+                                        broker.fromOpenStore(
+                                                store -> describe(id, store, below, it.logs())))
                         .map(MemberLog::toJson)
                         .orElse(NO_BODY);
         try {
@@ -74,11 +96,9 @@ final class Testimony {
             }
             asked = Optional.empty(); // a controller of an earlier release
         }
-        wasAsked |= asked.isPresent();
-        return asked;
     }
 
-    /** Whether the members have compared their logs since this broker last knew a master. */
+    /** Whether the members have compared their logs for lack of a master, since this broker last knew one. */
     boolean wasAsked() {
         return wasAsked;
     }
@@ -87,13 +107,13 @@ final class Testimony {
     void end() {
         wasAsked = false;
         asked = Optional.empty();
-        seat.noteMaster();
+        seat.ifPresent(NodeSeat::noteMaster);
         if (broker.standing() == ControllerHeartbeatRequestHeader.Standing.SERVED) {
-            seat.noteConfirmed(storeKey, broker.confirmedOffset());
+            seat.ifPresent(it -> it.noteConfirmed(storeKey, broker.confirmedOffset()));
         }
     }
 
-    private MemberLog describe(long id, MessageStore store, List<MemberLog> others) {
+    private MemberLog describe(long id, MessageStore store, long below, List<MemberLog> others) {
         ReplicaLog log = store.replicaLog();
         long end = store.offsets().max();
         // A broker without replicas keeps no such file, and has confirmed all that it has stored.
@@ -107,15 +127,15 @@ final class Testimony {
         return new MemberLog(
                 id,
                 identity.address(),
-                seat.members(),
-                seat.hasHadMaster(),
-                seat.confirmedElsewhere(storeKey),
+                seat.map(NodeSeat::members).orElse(List.of()),
+                seat.map(NodeSeat::hasHadMaster).orElse(true),
+                seat.map(it -> it.confirmedElsewhere(storeKey)).orElse(0L),
                 broker.epoch(),
                 log.firstOffset(),
                 end,
                 messagesIn(store),
                 store.highestStoreTimestamp(),
-                lastRecord(log, end),
+                lastRecord(log, Math.min(end, Math.max(below, confirmed))),
                 lastRecord(log, confirmed),
                 byPresence.get(true),
                 byPresence.get(false));

@@ -6,6 +6,7 @@ import io.apogeemq.broker.failover.LogEpochs;
 import io.apogeemq.broker.failover.Master;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.site.Site;
+import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loop;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -13,7 +14,6 @@ import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.replica.ConfirmedFile;
-import io.apogeemq.store.replica.RecordMark;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
@@ -90,6 +90,9 @@ public final class Follower implements AutoCloseable {
         default LogComparison.Result decide(LogComparison.Result compared) throws IOException {
             return compared;
         }
+
+        /** The replica refuses this master, which has confirmed nothing that the replica lacks. */
+        default void dispute(Master lacking) {}
     }
 
     public Follower(
@@ -282,6 +285,9 @@ public final class Follower implements AutoCloseable {
                             .formatted(next.address(), end - from));
         }
         shared.clear(); // or this log would go when the master's retention has passed it
+        if (site.isActive() && link.couldGiveWay(from)) {
+            dispute(next, from);
+        }
         String choice =
                 site.isStandby()
                         ? Standbys.CHOICE
@@ -303,6 +309,16 @@ public final class Follower implements AutoCloseable {
                                 choice));
     }
 
+    /** If this log leads next, consumers may come with offsets from the master's tail. */
+    private void dispute(Master lacking, long sharedEnd) {
+        var cut = new RecentCut(store);
+        if (cut.find().orElse(RecentCut.SOMEWHERE) > sharedEnd) {
+            cut.mark(sharedEnd);
+            onReusedOffsets.accept(sharedEnd);
+        }
+        master.dispute(lacking);
+    }
+
     /** A standby gets only confirmed bytes. The offset itself may be the end of a filler. */
     private long confirmedEnd() {
         ConfirmedFile file = store.replicaLog().knownConfirmed();
@@ -311,7 +327,7 @@ public final class Follower implements AutoCloseable {
                 site.isStandby() || (link.hasLost() && !isGivenUp)
                         ? store.offsets().max()
                         : file.offset();
-        return store.replicaLog().lastRecord(below).map(RecordMark::endOffset).orElse(0L);
+        return store.replicaLog().endOfRecordsBelow(below);
     }
 
     /** Consumers don't get what the master lacks, whether this replica keeps it or not. */
@@ -365,7 +381,6 @@ public final class Follower implements AutoCloseable {
         }
         if (!isClosing && problem.note(text)) {
             lastChange.note(text);
-            log.warn("not following a master, trying again every second why={}", text);
         }
     }
 

@@ -63,7 +63,7 @@ public final class FollowerFeature {
             Follower.Lookup master =
                     site.isStandby()
                             ? otherSite
-                            : election.map(Election::master).orElse(members::master)::get;
+                            : election.map(FollowerFeature::lookup).orElse(members::master);
             var follower =
                     new Follower(
                             host,
@@ -109,6 +109,20 @@ public final class FollowerFeature {
                 Permission.cluster(GET).orServer(),
                 ADMIN,
                 ANY_ROLE);
+    }
+
+    private static Follower.Lookup lookup(Election election) {
+        return new Follower.Lookup() {
+            @Override
+            public Optional<Master> get() {
+                return election.master().get();
+            }
+
+            @Override
+            public void dispute(Master lacking) {
+                election.onDispute().accept(lacking);
+            }
+        };
     }
 
     /** Call when the ports are open: a master takes a slave whose port refuses for ended. */

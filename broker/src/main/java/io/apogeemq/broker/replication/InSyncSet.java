@@ -68,6 +68,7 @@ final class InSyncSet implements Replicas, Slaves {
     private volatile Deadline handOver; // null before the first; written by: heartbeat
     private final SlowSlaves slow; // guarded by lock
     private Set<Long> sick = Set.of(); // ids that the controller names; guarded by lock
+    private long copiedEnd; // see copiedEnd(); guarded by lock
     private boolean isClosed; // guarded by lock
 
     // written under lock
@@ -328,6 +329,7 @@ final class InSyncSet implements Replicas, Slaves {
     private void update(Runnable change) {
         lock.lock();
         try {
+            noteCopies(); // before a replica goes
             change.run();
             countInSync();
             limitStore();
@@ -335,6 +337,27 @@ final class InSyncSet implements Replicas, Slaves {
             lock.unlock();
         }
         store.confirm();
+    }
+
+    /** Call with the lock. */
+    private void noteCopies() {
+        if (config.minCopies() == 1) {
+            copiedEnd = Math.max(copiedEnd, store.offsets().max());
+        }
+        for (Replica replica : replicas) {
+            copiedEnd = Math.max(copiedEnd, replica.end);
+        }
+    }
+
+    /** This master has acknowledged no send behind this offset, because no replica has had the log there. */
+    long copiedEnd() {
+        lock.lock();
+        try {
+            noteCopies();
+            return copiedEnd;
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Also decides who is kept out. Call with the lock. */
@@ -604,6 +627,6 @@ final class InSyncSet implements Replicas, Slaves {
 
     /** Takes settings that have changed at run time. */
     void change(ReplicationConfig changed) {
-        config = changed;
+        update(() -> config = changed);
     }
 }

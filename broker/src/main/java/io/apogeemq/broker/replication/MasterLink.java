@@ -53,6 +53,7 @@ final class MasterLink implements AutoCloseable {
     private long masterStart;
     private boolean hasLost;
     private long cutAt = -1; // negative: its log was not cut lately
+    private long confirmedEnd = Long.MAX_VALUE; // of the master, if it says so
     private long coldStart = LogEpochs.NO_COLD_START;
     private byte[] masterEpochs; // from its last answer
     private volatile Link link; // null: not connected
@@ -157,6 +158,7 @@ final class MasterLink implements AutoCloseable {
         masterStart = answer.logStart();
         takesProof = answer.takesProof();
         hasLost = response.fields().booleanOr(Replication.HAS_LOST_FIELD, false);
+        confirmedEnd = response.fields().longOr(Replication.CONFIRMED_END_FIELD, Long.MAX_VALUE);
         cutAt = response.fields().longOr(RecentCut.NAME, -1);
         coldStart = response.fields().longOr(LogEpochs.COLD_START, LogEpochs.NO_COLD_START);
         asksToDiscard = response.fields().booleanOr(Standbys.DISCARD_FIELD, false);
@@ -189,6 +191,23 @@ final class MasterLink implements AutoCloseable {
     /** Whether the master lacks our tail for another reason than a failover or a power cut. */
     boolean hasLost() {
         return hasLost;
+    }
+
+    /**
+     * Whether the master could give way to this log, which equals its own up to an offset. It must have confirmed nothing
+     * behind that, and no operator may have chosen between the two logs.
+     */
+    boolean couldGiveWay(long sharedEnd) {
+        if (confirmedEnd > sharedEnd) {
+            return false;
+        }
+        // Epochs can repeat, so only a shared record proves that this log comes from that choice.
+        return master.forcedEpoch() == 0
+                || BrokerEpochs.fromJson(masterEpochs).epochs().stream()
+                        .anyMatch(
+                                it ->
+                                        it.number() >= master.forcedEpoch()
+                                                && it.startOffset() < sharedEnd);
     }
 
     /** Whether one of the two logs has had a {@link LogEpochs#coldStart} since they were equal up to an offset. */

@@ -22,7 +22,6 @@ import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.loss.LossesAtStart;
 import io.apogeemq.store.repair.Repairer;
-import io.apogeemq.store.replica.RecordMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -229,10 +228,7 @@ public final class MemberStore implements AutoCloseable {
         if (end == before) {
             return;
         }
-        long intactEnd =
-                Math.max(
-                        before,
-                        store.replicaLog().lastRecord(end).map(RecordMark::endOffset).orElse(0L));
+        long intactEnd = Math.max(before, store.replicaLog().endOfRecordsBelow(end));
         if (store.repairs().hasDamage(intactEnd, end)) {
             ends.expect(LogEnds.Cause.LOSS);
             reopenAt(intactEnd);

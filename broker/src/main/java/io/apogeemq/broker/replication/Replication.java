@@ -61,6 +61,9 @@ public final class Replication implements AutoCloseable {
     /** In the answer to ATTACH_REPLICA: the replica must keep what follows the shared record. */
     static final String HAS_LOST_FIELD = "hasLost";
 
+    /** In the same answer, if the logs differ: the end of the last record that an elected master has confirmed. */
+    static final String CONFIRMED_END_FIELD = "confirmedEnd";
+
     private final BrokerIdentity identity;
     private final MessageStore store;
     private final Machine machine;
@@ -78,6 +81,7 @@ public final class Replication implements AutoCloseable {
     private final Loop acceptor;
     private final PeerDeadlines deadlines;
     private final Runnable expireNow;
+    private final ConfirmedNote confirmedNote;
     private volatile boolean isQuiet; // no check is planned for a log that grows
     private long checkedEnd; // of the log; confined to the scheduler
     private boolean isBusy; // at the last check; confined to the scheduler
@@ -113,6 +117,9 @@ public final class Replication implements AutoCloseable {
                         address -> machine.isRefused(address, PROBE_TIMEOUT),
                         machine.clock());
         this.site = site;
+        this.confirmedNote =
+                new ConfirmedNote(
+                        store.replicaLog().knownConfirmed(), host.replication(), machine.clock());
         this.standbys = new Standbys(site, leadership, store, machine.clock());
         this.acceptor = host.loop(TASK, this::accept, "slaves can no longer connect");
         this.deadlines = new PeerDeadlines(machine.clock(), this::expire);
@@ -259,7 +266,10 @@ public final class Replication implements AutoCloseable {
         }
         isBusy = (epoch > 0 || !connections.isEmpty()) && !becomesQuiet();
         if (epoch > 0 && !store.hasUnconfirmedTail()) { // an elected master acknowledges alone, too
-            store.replicaLog().knownConfirmed().advance(store.confirmed().value());
+            // Locks and offsets without a second copy must not keep it from following a better log.
+            confirmedNote.keep(Math.min(store.confirmed().value(), inSync.copiedEnd()));
+        } else if (epochs.isPresent()) {
+            confirmedNote.keep(0);
         }
         return isBusy ? Math.min(wait, SlowSlaves.CHECK_INTERVAL.toNanos()) : wait;
     }
@@ -347,6 +357,11 @@ public final class Replication implements AutoCloseable {
                     out.put(HAS_LOST_FIELD, hasLost);
                     cut.ifPresent(it -> out.put(RecentCut.NAME, it));
                     epochs.ifPresent(it -> out.put(LogEpochs.COLD_START, it.coldStart()));
+                    if (differs && epoch > 0) {
+                        out.put(
+                                CONFIRMED_END_FIELD,
+                                mine.endOfRecordsBelow(mine.knownConfirmed().offset()));
+                    }
                     if (mayDiscard) {
                         out.put(Standbys.DISCARD_FIELD, true);
                     }
@@ -423,5 +438,8 @@ public final class Replication implements AutoCloseable {
         inSync.close();
         standbys.connected().close();
         connections.forEach(ReplicaConnection::close);
+        if (epoch > 0) {
+            epochs.ifPresent(it -> it.end(inSync.copiedEnd()));
+        }
     }
 }

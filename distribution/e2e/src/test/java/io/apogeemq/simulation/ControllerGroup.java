@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 
 /**
  * Two real controllers over the contract of Raft: commands commit in one order, some late, and some
- * though their sender is told that they failed.
+ * though their sender is told that they failed. {@link #forget} and {@link #split} break that contract.
  */
 final class ControllerGroup {
     static final List<String> HOSTS = List.of("127.0.2.1", "127.0.2.2");
@@ -43,8 +43,12 @@ final class ControllerGroup {
     private final List<Node> nodes = new ArrayList<>();
     private final SortedMap<String, String> peers = new TreeMap<>();
     private ControllerState state = ControllerState.EMPTY;
+    private final List<ControllerState> history = new ArrayList<>(); // since all had joined
     private Node leader; // null: none
+    private Node rival; // a second leader; null: none
+    private ControllerState rivalState;
     private long term;
+    private int lives; // of the state; a command ends with the one that it was meant for
     private long lastCommitAt;
     private long unreliableUntil;
     private long slowness;
@@ -92,7 +96,7 @@ final class ControllerGroup {
                 Math.max(nanos, untilLastCommit()),
                 () -> {
                     if (term == next) {
-                        leader = time.anyOf(nodes);
+                        leader = time.anyOf(nodes.stream().filter(it -> it != rival).toList());
                         leader.listener.leaderChanged();
                     }
                 });
@@ -101,6 +105,43 @@ final class ControllerGroup {
     void loseData(long nanos) {
         time.after(untilLastCommit(), () -> state = ControllerState.EMPTY);
         restart(nanos);
+    }
+
+    /** Undoes so many decisions, but none from before a second member was in sync. */
+    void forget(int decisions) {
+        int kept = Math.max(1, history.size() - decisions);
+        if (rival == null && kept < history.size()) {
+            history.subList(kept, history.size()).clear();
+            replace(history.get(kept - 1));
+        }
+    }
+
+    /** How many decisions {@link #forget} knows. */
+    int decisions() {
+        return history.size();
+    }
+
+    /** Both controllers lead for a while, each by itself. Then the decisions of one are dropped. */
+    void split(long nanos, boolean doesRivalWin) {
+        if (leader == null || rival != null || history.isEmpty()) {
+            return;
+        }
+        rival = nodes.get(1 - nodes.indexOf(leader));
+        rivalState = state;
+        rival.listener.leaderChanged();
+        time.after(
+                nanos,
+                () -> {
+                    rival = null;
+                    replace(doesRivalWin ? rivalState : state);
+                });
+    }
+
+    private void replace(ControllerState other) {
+        state = other;
+        lives++;
+        group().ifPresent(onCommit);
+        changeLeader(0);
     }
 
     /** For a while commands are slow, and their senders may not learn the outcome. */
@@ -128,8 +169,21 @@ final class ControllerGroup {
         state = decision.state();
         if (!state.equals(before)) {
             group().ifPresent(onCommit);
+            if (!history.isEmpty() || group().filter(it -> it.inSync().size() > 1).isPresent()) {
+                history.add(state);
+            }
         }
-        nodes.forEach(node -> node.listener.decided(command, before, decision));
+        nodes.stream()
+                .filter(node -> node != rival)
+                .forEach(node -> node.listener.decided(command, before, decision));
+        return decision.answer();
+    }
+
+    private Answer commitAtRival(Command command) {
+        ControllerState before = rivalState;
+        Decision decision = before.apply(command);
+        rivalState = decision.state();
+        rival.listener.decided(command, before, decision);
         return decision.answer();
     }
 
@@ -162,7 +216,17 @@ final class ControllerGroup {
             CompletableFuture<Answer> answer = new CompletableFuture<>();
             boolean isDeposed = isUnreliable && time.oneIn(4);
             if (!isDeposed || time.oneIn(2)) {
-                time.after(untilLastCommit(), () -> answer.complete(commit(command)));
+                int life = lives;
+                boolean isRival = this == rival;
+                time.after(
+                        untilLastCommit(),
+                        () -> {
+                            if (life != lives) {
+                                answer.completeExceptionally(notLeader());
+                            } else {
+                                answer.complete(isRival ? commitAtRival(command) : commit(command));
+                            }
+                        });
             }
             if (isDeposed) {
                 changeLeader(0);
@@ -181,7 +245,7 @@ final class ControllerGroup {
                         if (!isLeading()) {
                             throw notLeader();
                         }
-                        return state;
+                        return state();
                     });
         }
 
@@ -191,12 +255,12 @@ final class ControllerGroup {
 
         @Override
         public ControllerState state() {
-            return state;
+            return this == rival ? rivalState : state;
         }
 
         @Override
         public boolean isLeading() {
-            return leader == this;
+            return leader == this || rival == this;
         }
 
         @Override
@@ -206,7 +270,8 @@ final class ControllerGroup {
 
         @Override
         public Optional<String> leaderId() {
-            return Optional.ofNullable(leader).map(node -> node.process.host());
+            return Optional.ofNullable(this == rival ? rival : leader)
+                    .map(node -> node.process.host());
         }
 
         @Override

@@ -13,6 +13,8 @@ final class Faults {
     private static final long LONGEST = 6 * Timeline.SECOND;
     private static final long REBOOT = 2 * Timeline.SECOND;
     private static final List<Kind> FREQUENT = List.of(Kind.POWER_CUT, Kind.ISOLATION);
+    private static final List<Kind> ABSENCES =
+            List.of(Kind.KILL, Kind.STOP, Kind.FREEZE, Kind.ISOLATION, Kind.POWER_CUT);
     private static final List<Kind> OF_STORAGE = List.of(Kind.RETENTION, Kind.FOREIGN_FILE);
     private static final List<Kind> GENERAL =
             Stream.of(Kind.values()).filter(it -> !OF_STORAGE.contains(it)).toList();
@@ -88,6 +90,32 @@ final class Faults {
                     time.random().nextLong(LONGEST));
         }
         time.sleep(overAt - time.now());
+    }
+
+    /** One member misses messages, and the controllers' record may then say that it has them. */
+    void misleadControllers() {
+        BrokerHost behind = time.anyOf(brokers);
+        List<BrokerHost> others = brokers.stream().filter(it -> it != behind).toList();
+        long nanos = time.random().nextLong(LONGEST / 2, 2 * LONGEST);
+        others.forEach(other -> separate(behind, other.ip(), nanos));
+        if (time.oneIn(2) && controllers.leaderAddress().isPresent()) {
+            log.info("FAULT the controllers split behind={}", behind);
+            // A consumer that read from both masters could skip messages, as replication.md says.
+            separate(behind, Reader.HOST, nanos + REBOOT);
+            boolean isWithRival = time.oneIn(2);
+            for (String host : ControllerGroup.HOSTS) {
+                boolean leads = controllers.leaderAddress().orElseThrow().startsWith(host);
+                (leads == isWithRival ? List.of(behind) : others)
+                        .forEach(broker -> separate(broker, host, nanos));
+            }
+            controllers.split(nanos, isWithRival != time.oneIn(5));
+            time.sleep(nanos);
+        } else {
+            time.sleep(nanos - time.upTo(Timeline.SECOND));
+            log.info("FAULT the controllers forget behind={}", behind);
+            controllers.forget(time.random().nextInt(1, 5));
+            others.forEach(it -> strike(time.anyOf(ABSENCES), it, time.upTo(LONGEST)));
+        }
     }
 
     private void strike(Kind kind, BrokerHost broker, long nanos) {

@@ -1,5 +1,7 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.remoting.protocol.controller.ElectionReason.LONGEST_LOG;
+
 import io.apogeemq.namesrv.controller.ControllerConfig;
 import io.apogeemq.namesrv.controller.ControllerServer;
 import io.apogeemq.namesrv.controller.model.Answer;
@@ -8,6 +10,7 @@ import io.apogeemq.namesrv.controller.model.Command;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.namesrv.controller.model.Decision;
 import io.apogeemq.namesrv.controller.model.ElectMaster;
+import io.apogeemq.namesrv.controller.model.LiveMember;
 import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.namesrv.controller.raft.RaftListener;
@@ -35,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -115,6 +119,20 @@ final class NodeControllers {
                 .max(OLDEST_FIRST)
                 .flatMap(it -> it.state.group(set))
                 .orElseThrow();
+    }
+
+    /** Elects the member on a node whatever it lacks, as a second leader with an old record would. */
+    void electWrongly(String set, NodeHost host) {
+        BrokerGroup group = group(set);
+        List<LiveMember> member =
+                group.members().keySet().stream()
+                        .filter(id -> group.address(id).startsWith(host.name() + ':'))
+                        .map(id -> new LiveMember(id, 0, 0, 0, LiveMember.Condition.READY, true))
+                        .toList();
+        var election =
+                new ElectMaster(
+                        set, member.get(0).id(), true, member, new TreeSet<>(), LONGEST_LOG);
+        leading().orElseThrow().commit(election);
     }
 
     /** Makes the controller of a node the leader. */

@@ -48,6 +48,7 @@ final class Promises {
     private int checkedEpoch;
     private int promotions;
     private boolean hadTotalLoss;
+    private boolean trustsControllers = true;
     private long electedUncleanlyAt; // 0: never
     private long voidBefore; // 0: nothing may be lost
 
@@ -59,6 +60,12 @@ final class Promises {
         if (!layout.isElected()) {
             promoted(master);
         }
+    }
+
+    /** The in-sync set proves nothing from now on, so only the end shows whether all acknowledged messages are there. */
+    void distrustControllers() {
+        trustsControllers = false;
+        keepers = List.of();
     }
 
     /** The broker that was made the master last. */
@@ -118,7 +125,10 @@ final class Promises {
 
     void delivered(String name, long physicalOffset, long askedAt) {
         Promise promise = new Promise(name, physicalOffset);
-        if (layout.isElected() && voidBefore == 0 && !isGivenUp(promise, askedAt)) {
+        if (layout.isElected()
+                && trustsControllers
+                && voidBefore == 0
+                && !isGivenUp(promise, askedAt)) {
             add(promise, 0);
         }
     }
@@ -130,7 +140,7 @@ final class Promises {
 
     /** A configured master shows messages also while it has no slave. */
     boolean areDeliveriesFinal() {
-        return layout.isElected() && voidBefore == 0 && gaps.isEmpty();
+        return layout.isElected() && trustsControllers && voidBefore == 0 && gaps.isEmpty();
     }
 
     private void add(Promise promise, long sentAt) {
@@ -168,7 +178,9 @@ final class Promises {
             excuseWhatTheMasterLacks();
         }
         epoch = group.epoch();
-        keepers = group.inSync().stream().map(id -> brokerAt(group.address(id))).toList();
+        if (trustsControllers) {
+            keepers = group.inSync().stream().map(id -> brokerAt(group.address(id))).toList();
+        }
         checkAll();
     }
 

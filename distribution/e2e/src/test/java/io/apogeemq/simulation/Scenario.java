@@ -151,7 +151,11 @@ final class Scenario {
 
     /** Plays a script in place of the random faults. {@code -Dcrash.seed} chooses other latencies, and prints the logs. */
     static void play(Layout layout, Consumer<Scenario> script) {
-        Timeline time = new Timeline(Long.getLong("crash.seed", 1));
+        play(layout, Long.getLong("crash.seed", 1), script);
+    }
+
+    static void play(Layout layout, long seed, Consumer<Scenario> script) {
+        Timeline time = new Timeline(seed);
         SimulationLog output = new SimulationLog(time, Long.getLong("crash.seed") != null);
         Scenario scenario = new Scenario(time, layout, false, false);
         try {
@@ -171,6 +175,17 @@ final class Scenario {
         script.accept(this);
         recover();
         finish();
+    }
+
+    /** Controllers forget or double decisions, and other faults follow. Returns when the last are over. */
+    void misleadControllers() {
+        promises.distrustControllers();
+        var faults = new Faults(time, network, layout, brokers, controllers, operator, promises);
+        for (int round = 0; round < 3; round++) {
+            faults.misleadControllers();
+            faults.play(time.upTo(FAULTY_TIME / 2));
+            recover();
+        }
     }
 
     /** Cuts the network between two brokers; a time of 0 ends that. */

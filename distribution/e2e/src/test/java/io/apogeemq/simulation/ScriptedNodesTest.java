@@ -100,6 +100,28 @@ class ScriptedNodesTest {
     }
 
     @Test
+    void aWrongElectionCostsOneMoreAndNoPerson() {
+        NodeScenario.play(
+                ONE_SET,
+                it -> {
+                    send(it);
+                    NodeHost behind = nodes(it, 3).get(0);
+                    it.cluster.controllers.moveLead(nodes(it, 2).get(0));
+                    cutFromFirst(it, behind, ScriptedCluster.FOR_GOOD);
+                    it.pass(5);
+                    assertEquals(10, it.ledger.send(10));
+                    it.cluster.controllers.electWrongly("broker-a", behind);
+                    it.pass(1);
+                    cutFromFirst(it, behind, 0);
+                    it.pass(15);
+
+                    assertEquals(Set.of(), it.ledger.unreadable());
+                    send(it);
+                    requireWholeByItself(it);
+                });
+    }
+
+    @Test
     void whatOnlyTheThirdNodeHasIsSalvaged() {
         NodeScenario.play(
                 THREE,
@@ -333,6 +355,11 @@ class ScriptedNodesTest {
 
                     requireWholeByItself(it);
                 });
+    }
+
+    private static void cutFromFirst(NodeScenario it, NodeHost host, long nanos) {
+        it.cluster.network.cut(host.name(), NodeCluster.nameOf(1), nanos);
+        it.cluster.network.cut(NodeCluster.nameOf(1), host.name(), nanos);
     }
 
     /** The third node has 10 messages of each set that the others lack, and is down. They have 10 newer ones. */

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.simulation.Deployment.Plan;
 import io.apogeemq.simulation.Deployment.Topic;
+import io.apogeemq.store.crash.DiskMeter;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -124,6 +125,27 @@ class UnnotedConfirmationsTest {
                     it.mishaps.damage(master, ZEROED_PAGE, 0, at, 0);
                     it.mishaps.damage(master, ZEROED_PAGE, 0, at + 4000, 0);
                     it.mishaps.damage(slave, SHORTENED_FILE, 0, at + 8000, 0);
+                });
+    }
+
+    @Test
+    void aMastersSchedulerNeverWaitsForTheNote() {
+        ScriptedCluster.play(
+                ELECTED,
+                1,
+                cluster -> {
+                    BrokerHost master = cluster.brokers.get(0);
+                    DiskMeter meter = master.disk().meter();
+                    meter.start();
+
+                    cluster.send(master, 3);
+                    cluster.pass(2);
+
+                    var writers =
+                            meter.byThread(
+                                    DiskMeter.Work.BYTES_WRITTEN,
+                                    it -> it.file().endsWith("confirmedOffset"));
+                    assertEquals(Set.of("replication"), writers.keySet());
                 });
     }
 

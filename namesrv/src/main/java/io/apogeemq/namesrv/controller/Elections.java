@@ -57,6 +57,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     private final Consensus raft;
     private final Heartbeats heartbeats;
     private final Hearings hearings;
+    private final Disputes disputes;
     private final SickNodes sickNodes;
     private final RoleNotices notices;
     private final PortProbe probe;
@@ -97,6 +98,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         this.raft = raft;
         this.heartbeats = heartbeats;
         this.hearings = new Hearings(heartbeats, machine.clock());
+        this.disputes = new Disputes(heartbeats, hearings);
         this.sickNodes = new SickNodes(heartbeats, machine.clock());
         this.notices = notices;
         this.allowsUnclean = allowsUnclean;
@@ -126,6 +128,10 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         return hearings;
     }
 
+    Disputes disputes() {
+        return disputes;
+    }
+
     List<SickNode> sickNodes() {
         return sickNodes.reports();
     }
@@ -140,6 +146,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     public void leaderChanged() {
         leadingSinceNanos = clock.nanoTime();
         hearings.leaderChanged();
+        disputes.leaderChanged();
         loop.wake();
     }
 
@@ -199,6 +206,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 ControllerState state = raft.state();
                 heartbeats.retain(state);
                 hearings.retain(state);
+                disputes.retain(state);
                 withoutMaster.keySet().retainAll(state.groups().keySet());
                 outcomes.keySet().retainAll(state.groups().keySet());
                 sickNodes.update(state);
@@ -391,9 +399,11 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 raft.state(), group, candidates(group).best(allowsUnclean.getAsBoolean()));
     }
 
-    /** Why a replica set on nodes waits, or one of these members. */
+    /** Why a replica set waits, or one of these members. */
     Optional<Undecided> undecided(BrokerGroup group, Set<Long> ids) {
-        return verdict(group).flatMap(Verdict::undecided).or(() -> hearings.heldBack(group, ids));
+        return disputes.undecided(group)
+                .or(() -> verdict(group).flatMap(Verdict::undecided))
+                .or(() -> hearings.heldBack(group, ids));
     }
 
     private static boolean isInherited(BrokerGroup group) {
@@ -440,7 +450,8 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 candidates.returnsTo().isPresent(),
                 named.getOrDefault(group.name(), group.master()) != group.master()
                         || candidates.isTooSick(group.master()),
-                candidates.sick());
+                candidates.sick(),
+                disputes.canHear(group));
     }
 
     /** What tools learn about a group. */
@@ -464,7 +475,8 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
             return Verdict.of(candidates.named(wanted, false, new TreeSet<>()));
         }
         ElectMaster byRecord = candidates.best(allowsUnclean.getAsBoolean());
-        return hearings.verdict(raft.state(), candidates.group(), byRecord)
+        return disputes.verdict(candidates.group())
+                .or(() -> hearings.verdict(raft.state(), candidates.group(), byRecord))
                 .orElse(Verdict.of(byRecord));
     }
 

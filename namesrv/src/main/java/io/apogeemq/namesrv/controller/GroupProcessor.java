@@ -18,6 +18,7 @@ import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.controller.ChooseLogRequestHeader;
 import io.apogeemq.remoting.protocol.controller.CleanBrokerDataRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatResponseHeader;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.GetReplicaInfoRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
@@ -63,6 +64,7 @@ final class GroupProcessor {
     private final Heartbeats heartbeats;
     private final Elections elections;
     private final Hearings hearings;
+    private final Disputes disputes;
     private final ScheduledExecutorService timer;
 
     GroupProcessor(
@@ -74,6 +76,7 @@ final class GroupProcessor {
         this.heartbeats = heartbeats;
         this.elections = elections;
         this.hearings = elections.hearings();
+        this.disputes = elections.disputes();
         this.timer = timer;
     }
 
@@ -97,8 +100,7 @@ final class GroupProcessor {
                                 "a broker at another address has registered with this id");
                     }
                     long id = header.broker().brokerId();
-                    if (header.standing() != ControllerHeartbeatRequestHeader.Standing.ELSEWHERE
-                            && !isMember(brokerName, id)) {
+                    if (mustRegister(header)) {
                         throw new RequestRefused(
                                 ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED,
                                 "the controllers do not know this id any more");
@@ -106,6 +108,13 @@ final class GroupProcessor {
                     boolean isElecting = elections.isRunning(brokerName);
                     // Read after that: an election may have ended since the state was confirmed.
                     Optional<BrokerGroup> group = raft.state().group(brokerName);
+                    group.filter(it -> header.disputedEpoch() == it.epoch())
+                            .filter(it -> isMember(brokerName, id))
+                            .ifPresent(it -> disputes.raise(it, id));
+                    if (group.filter(disputes::isOpen).isPresent()) {
+                        reply.succeed(ControllerHeartbeatResponseHeader.DISPUTED);
+                        return;
+                    }
                     if (group.isEmpty()
                             || isElecting
                             || hearings.isUnderWay(brokerName)
@@ -117,6 +126,19 @@ final class GroupProcessor {
                             elections.outlook(group.get()),
                             GroupAnswers.inSync(group.get()).toJson());
                 });
+    }
+
+    /** A separate broker whose id was removed goes on as it is. One whose registration was forgotten repeats it. */
+    private boolean mustRegister(ControllerHeartbeatRequestHeader heartbeat) {
+        String name = heartbeat.broker().brokerName();
+        long id = heartbeat.broker().brokerId();
+        Optional<BrokerGroup> group = raft.state().group(name);
+        if (isMember(name, id)) {
+            return heartbeat.minCopies() > 0
+                    && group.filter(it -> it.address(id).isEmpty()).isPresent();
+        }
+        return heartbeat.standing() != ControllerHeartbeatRequestHeader.Standing.ELSEWHERE
+                || (heartbeat.minCopies() > 0 && group.filter(it -> id >= it.nextId()).isPresent());
     }
 
     /** Only for brokers of ours: RocketMQ's send heartbeats before they have registered. */
@@ -271,7 +293,7 @@ final class GroupProcessor {
         }
     }
 
-    /** SHOW_LOG (30432), from the broker of a node. */
+    /** SHOW_LOG (30432), from a broker without a master. */
     void showLog(RemotingCommand request, Reply reply) {
         var header = request.fields().as(ElectMasterRequestHeader.class);
         if (!isMember(header.brokerName(), header.brokerId())) {

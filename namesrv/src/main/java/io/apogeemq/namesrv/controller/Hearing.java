@@ -36,7 +36,9 @@ import java.util.function.Predicate;
  *   otherwise                                                     the best log leads
  * </pre>
  *
- * A wrong choice destroys nothing: a member never gives up confirmed messages unless an election was forced.
+ * {@link Disputes} ask the logs too, also those of separate brokers.
+ *
+ * <p>A wrong choice destroys nothing: a member never gives up confirmed messages unless an election was forced.
  *
  * <p>Threads: immutable.
  */
@@ -244,6 +246,32 @@ final class Hearing {
 
     private Optional<Witness> witness(long id) {
         return heard.stream().filter(it -> it.id() == id).findAny();
+    }
+
+    /** Whether all live members have shown their logs, and have looked for each other's records. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    /** The election of the best log that has all that may be confirmed; empty if none is known to. */
+    Optional<ElectMaster> ofCompleteLog() {
+        return heard.stream()
+                .filter(this::hasAllThatMayBeConfirmed)
+                .findFirst()
+                .map(it -> alone(it, ElectionReason.LONGEST_LOG));
+    }
+
+    /** Confirmed marks lag. So a tail that the leader lacks is given up only if too few members can have had it. */
+    private boolean hasAllThatMayBeConfirmed(Witness leader) {
+        long withoutTail =
+                heard.stream()
+                        .filter(it -> it.heartbeat.condition() == Condition.READY)
+                        .filter(leader::hasAllOf)
+                        .count();
+        int minCopies = heard.stream().mapToInt(it -> it.heartbeat.minCopies()).min().orElseThrow();
+        return isAgreed(leader, this::counts)
+                && (heard.stream().filter(this::counts).allMatch(leader::hasAllOf)
+                        || group.members().size() - withoutTail < minCopies);
     }
 
     /** What an operator has chosen with {@code foundCluster}. */

@@ -57,6 +57,10 @@ final class Hearings {
         logs.put(new Broker(brokerName, id), log);
     }
 
+    void forgetLogs(BrokerGroup group) {
+        logs.keySet().removeIf(it -> it.name().equals(group.name()));
+    }
+
     /** A new process may have another store. */
     void onRegister(String brokerName, long id) {
         logs.remove(new Broker(brokerName, id));

@@ -204,7 +204,9 @@ class NodeSymptomsTest {
                         0,
                         Set.of(slow),
                         suspected,
-                        stallMillis),
+                        stallMillis,
+                        2,
+                        0),
                 new FakeConnection());
     }
 

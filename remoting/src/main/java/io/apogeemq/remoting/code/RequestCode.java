@@ -976,7 +976,7 @@ public final class RequestCode {
     public static final int FOUND_CLUSTER = 30_431;
 
     /**
-     * Ours: a node's broker without a master shows the controller its {@code MemberLog}. The header is that of
+     * Ours: a broker without a master shows the controller its {@code MemberLog}. The header is that of
      * CONTROLLER_ELECT_MASTER, and the body is empty until a reply was {@code Undecided}.
      */
     public static final int SHOW_LOG = 30_432;

@@ -198,7 +198,7 @@ public final class Losses {
         return (loss.cause() == Cause.FORCED || loss.cause() == Cause.LOST_END)
                 && from <= loss.from()
                 && loss.to() <= to
-                && records.lastRecord(loss.from()).map(RecordMark::endOffset).orElse(0L) <= from;
+                && records.endOfRecordsBelow(loss.from()) <= from;
     }
 
     /** Repaired records have no place in their queues. Does not wait: the next review saves it. */

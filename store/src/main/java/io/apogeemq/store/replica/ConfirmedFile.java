@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
  * How much of this log a synchronous master is known to have confirmed. The file has one big-endian
  * int64, a physical offset.
  *
- * <p>Each update is written at once, so it survives a kill. A power cut leaves what
- * the operating system wrote back last: the value may be too low, never too high.
+ * <p>Each update is written at once, so it survives a kill. A power cut leaves the last {@link #flush}, or what
+ * the operating system wrote back later: the value may be too low, never too high.
  *
  * <p>Threads: any; guarded by {@code lock}.
  */
@@ -30,6 +30,7 @@ public final class ConfirmedFile implements AutoCloseable {
     private boolean isFailing;
     private boolean isClosed;
     private volatile long offset; // written under lock
+    private volatile long flushedOffset; // written by the one thread that flushes
 
     /** Reads the file, if there is one. Call before the log grows. */
     public ConfirmedFile(StoreFiles files, Path path, long logEnd) throws IOException {
@@ -37,6 +38,7 @@ public final class ConfirmedFile implements AutoCloseable {
         this.path = path;
         long found = read(files, path);
         this.offset = Math.max(0, Math.min(found, logEnd));
+        this.flushedOffset = offset;
         if (found > 0) {
             try (StoreFile old = files.open(path)) {
                 if (offset != found) {
@@ -93,6 +95,26 @@ public final class ConfirmedFile implements AutoCloseable {
                 lock.unlock();
             }
         }
+    }
+
+    /** Whether a power cut could set the offset back. */
+    public boolean needsFlush() {
+        return offset > flushedOffset;
+    }
+
+    /** Waits for the disk, but does not hold up {@link #advance}. One thread at a time. */
+    public void flush() {
+        long flushed = offset;
+        // With a channel of its own, since an interrupt would close the one that is written.
+        try (StoreFile same = files.open(path)) {
+            same.force();
+        } catch (IOException e) {
+            log.debug(
+                    "the confirmed offset can't be flushed file={}",
+                    path,
+                    e); // the store reports its disk
+        }
+        flushedOffset = flushed;
     }
 
     private void save() {

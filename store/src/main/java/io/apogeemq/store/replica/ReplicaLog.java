@@ -173,6 +173,11 @@ public final class ReplicaLog {
         return commitLog.currentFile().fileBytes();
     }
 
+    /** Where that of {@link #lastRecord} ends, so without a filler; 0 if there is none. */
+    public long endOfRecordsBelow(long below) {
+        return lastRecord(below).map(RecordMark::endOffset).orElse(0L);
+    }
+
     /** The last intact record that ends at or below an offset; empty if the log has none there. */
     public Optional<RecordMark> lastRecord(long below) {
         long written = commitLog.writtenOffset();

@@ -27,6 +27,8 @@ import java.util.stream.Collectors;
  * @param slow of a master: ids of members that are out of sync because they keep being late
  * @param suspected of a master: ids of members that were often late just now, which alone proves nothing
  * @param stallMillis for so long, a write that a send waits for has made no progress
+ * @param minCopies the setting {@code minInSyncReplicas}; 0 if this broker takes no part in disputes
+ * @param disputedEpoch the master of this epoch lacks what this broker knows to be confirmed; 0: no dispute
  */
 public record ControllerHeartbeatRequestHeader(
         BrokerHeartbeatRequestHeader broker,
@@ -40,7 +42,9 @@ public record ControllerHeartbeatRequestHeader(
         long origin,
         Set<Long> slow,
         Set<Long> suspected,
-        long stallMillis)
+        long stallMillis,
+        int minCopies,
+        int disputedEpoch)
         implements CommandHeader {
 
     private static final Pattern ID = Pattern.compile("-?[0-9]{1,19}");
@@ -110,6 +114,8 @@ public record ControllerHeartbeatRequestHeader(
                 0,
                 Set.of(),
                 Set.of(),
+                0,
+                0,
                 0);
     }
 
@@ -136,7 +142,9 @@ public record ControllerHeartbeatRequestHeader(
                 in.longOr("origin", 0),
                 ids(in.stringOr("slow", "")),
                 ids(in.stringOr("suspected", "")),
-                in.longOr("stallMillis", 0));
+                in.longOr("stallMillis", 0),
+                in.intOr("minCopies", 0),
+                in.intOr("disputedEpoch", 0));
     }
 
     private static Room room(String name) {
@@ -175,6 +183,12 @@ public record ControllerHeartbeatRequestHeader(
         putIds(out, "suspected", suspected);
         if (stallMillis != 0) {
             out.put("stallMillis", stallMillis);
+        }
+        if (minCopies != 0) {
+            out.put("minCopies", minCopies);
+        }
+        if (disputedEpoch != 0) {
+            out.put("disputedEpoch", disputedEpoch);
         }
         if (standing != Standing.ELSEWHERE) {
             out.put("standing", standing.name());

@@ -15,6 +15,7 @@ import java.util.Set;
  * @param canReturn whether that member would be elected if the master yielded now
  * @param mustYield whether the master is sick, or an operator has named another. A successor is elected when it has yielded
  * @param sick members on sick nodes
+ * @param hearsDisputes whether the logs would decide if a member disputed this master
  */
 public record ControllerHeartbeatResponseHeader(
         MasterHeader master,
@@ -24,8 +25,22 @@ public record ControllerHeartbeatResponseHeader(
         boolean hasPreferred,
         boolean canReturn,
         boolean mustYield,
-        Set<Long> sick)
+        Set<Long> sick,
+        boolean hearsDisputes)
         implements CommandHeader {
+
+    /** The reply while a master is disputed. It names none, and all members show their logs. */
+    public static final CommandHeader DISPUTED =
+            out -> {
+                MasterHeader.NONE.write(out);
+                out.put("disputed", true);
+            };
+
+    /** Whether this is the reply {@link #DISPUTED}. */
+    public static boolean isDisputed(HeaderFields in) {
+        return in.booleanOr("disputed", false);
+    }
+
     public static ControllerHeartbeatResponseHeader read(HeaderFields in) {
         return new ControllerHeartbeatResponseHeader(
                 MasterHeader.read(in),
@@ -35,7 +50,8 @@ public record ControllerHeartbeatResponseHeader(
                 in.booleanOr("hasPreferred", false),
                 in.booleanOr("canReturn", false),
                 in.booleanOr("mustYield", false),
-                ControllerHeartbeatRequestHeader.ids(in.stringOr("sick", "")));
+                ControllerHeartbeatRequestHeader.ids(in.stringOr("sick", "")),
+                in.booleanOr("hearsDisputes", false));
     }
 
     @Override
@@ -48,5 +64,6 @@ public record ControllerHeartbeatResponseHeader(
         out.put("canReturn", canReturn);
         out.put("mustYield", mustYield);
         ControllerHeartbeatRequestHeader.putIds(out, "sick", sick);
+        out.put("hearsDisputes", hearsDisputes);
     }
 }

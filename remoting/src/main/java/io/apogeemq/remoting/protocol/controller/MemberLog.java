@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Body of SHOW_LOG (30432): what the broker of a node has in its log. Two logs that have the same record are equal
+ * Body of SHOW_LOG (30432): what a broker has in its log. Two logs that have the same record are equal
  * before it, so members compare their logs by looking for each other's marks.
  *
- * @param members the addresses of all members of its replica set
+ * @param members the addresses of all members of its replica set; empty outside nodes
  * @param hasHadMaster whether its node has ever seen a master of the set
  * @param confirmedElsewhere how far the log was confirmed when its node last served with another store; else 0
  * @param messages how many it has ever stored in the topics of applications
  * @param lastMillis the latest store time; 0 without records
+ * @param last its last record. In a dispute, a former master leaves out those that it alone has had
  * @param confirmed its last record that is known to be confirmed; later ones may be too
  * @param has with {@code lacks}, the marks of the other members that it has looked for
  */
