@@ -29,7 +29,7 @@ class ColdNameServersTest {
 
     @Test
     void aHandshakeThatOutlastsAllAttemptsIsAwaitedIfTheServerHasAnswered() {
-        lookUp(Duration.ofMillis(5500), false).join().release();
+        lookUp(Duration.ofMillis(5600), false).join().release();
 
         assertEquals(6, seconds());
     }

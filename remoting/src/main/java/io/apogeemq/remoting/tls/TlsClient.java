@@ -4,6 +4,8 @@ import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.remoting.tls.ClientTls.Check;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -17,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
@@ -37,9 +38,11 @@ public final class TlsClient implements AutoCloseable {
     /** TLS for one connection that is about to be opened. */
     public static final class Handshake {
         private final SslHandler handler;
+        private final Runnable onAnswer;
         private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-        private Handshake(SslHandler handler) {
+        private Handshake(SslHandler handler, Runnable onAnswer) {
+            this.onAnswer = onAnswer;
             this.handler = handler;
             handler.setHandshakeTimeoutMillis(TlsServer.HANDSHAKE_TIMEOUT.toMillis());
         }
@@ -48,6 +51,7 @@ public final class TlsClient implements AutoCloseable {
         public void addTo(Channel channel) {
             channel.pipeline().addFirst(TlsStarted.HANDLER, handler);
             channel.pipeline().fireUserEventTriggered(TlsStarted.EVENT);
+            channel.pipeline().addFirst(new FirstAnswer());
             handler.handshakeFuture().addListener(result -> ended(result.cause()));
         }
 
@@ -56,6 +60,15 @@ public final class TlsClient implements AutoCloseable {
                 done.complete(null);
             } else {
                 done.completeExceptionally(Failures.ofClient(failure));
+            }
+        }
+
+        private final class FirstAnswer extends ChannelInboundHandlerAdapter {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object bytes) {
+                onAnswer.run();
+                context.pipeline().remove(this);
+                context.fireChannelRead(bytes);
             }
         }
 
@@ -102,15 +115,10 @@ public final class TlsClient implements AutoCloseable {
     /**
      * Makes what a new connection needs, without blocking. Fails with a {@link TlsException}.
      *
-     * @param onAnswer runs when the server has answered, and this process has work to do
+     * @param onAnswer runs when the server has sent its first bytes
      */
     public CompletableFuture<Handshake> handshake(
             String host, int port, ByteBufAllocator allocator, Runnable onAnswer) {
-        Executor tasks =
-                task -> {
-                    onAnswer.run();
-                    thread.execute(task);
-                };
         var made = new CompletableFuture<Handshake>();
         Runnable make =
                 () -> {
@@ -118,7 +126,8 @@ public final class TlsClient implements AutoCloseable {
                         made.complete(
                                 new Handshake(
                                         context.get()
-                                                .newHandler(allocator, bare(host), port, tasks)));
+                                                .newHandler(allocator, bare(host), port, thread),
+                                        onAnswer));
                     } catch (RuntimeException e) {
                         made.completeExceptionally(e);
                     }
