@@ -101,6 +101,10 @@ final class ElectedMember implements RoleKeeper.Broker {
 
     /** This broker leads from an offset on; everything below must be on disk. */
     void begin(int epoch, long logEnd) throws IOException {
+        if (epochs.at(logEnd) == epoch) { // after a dispute
+            epochs.resume(logEnd);
+            return;
+        }
         if (keeper.isColdStart(epoch)) {
             epochs.setColdStart(logEnd);
         }

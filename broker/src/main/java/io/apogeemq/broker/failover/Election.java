@@ -1,7 +1,7 @@
 package io.apogeemq.broker.failover;
 
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -10,10 +10,10 @@ import java.util.function.Supplier;
  * @param master the current one; empty if there is none, or if it is this broker
  * @param epochs of the log
  * @param onNotice to be called when the controller announces a change
- * @param onDispute to be called with a master that should give way, since it lacks confirmed messages
+ * @param onDispute to be called with a master that should give way, since it lacks confirmed messages; true if the logs will decide
  */
 public record Election(
         Supplier<Optional<Master>> master,
         LogEpochs epochs,
         Runnable onNotice,
-        Consumer<Master> onDispute) {}
+        Predicate<Master> onDispute) {}

@@ -29,6 +29,8 @@ public final class LogEpochs {
     private volatile long coldStart;
     private volatile List<Epoch> epochs;
     private volatile long sharedEnd = Long.MAX_VALUE;
+    private volatile boolean hasFollowed; // since it last led
+    private volatile long followedEnd;
 
     /** Reads the file in the directory of the store. */
     public LogEpochs(DurableFiles files, Path storeDir) {
@@ -50,16 +52,28 @@ public final class LogEpochs {
     public void begin(int epoch, long logEnd) throws IOException {
         file.add(new Epoch(epoch, logEnd));
         epochs = file.epochs();
-        sharedEnd = Math.min(sharedEnd, logEnd);
+        resume(logEnd);
     }
 
-    /** A term of this broker as master is over, and has acknowledged nothing behind an offset. */
+    /** This broker leads again in the epoch that its log has reached. */
+    public void resume(long logEnd) {
+        sharedEnd = Math.min(sharedEnd, logEnd);
+        followedEnd = hasFollowed ? logEnd : 0;
+        hasFollowed = false;
+    }
+
+    /** This master has got its log up to there from another one, just before its term; else 0. */
+    public long followedEnd() {
+        return followedEnd;
+    }
+
+    /** A term of this broker as master is over, and has confirmed no send behind an offset. */
     public void end(long copiedEnd) {
         sharedEnd = Math.max(sharedEnd, copiedEnd);
     }
 
     /**
-     * This broker has written the log behind this offset as master, and has acknowledged none of it for lack of a second
+     * This broker has written the log behind this offset as master, and has confirmed no send there for lack of a second
      * copy. That is known until it restarts or follows another master.
      */
     public long sharedEnd() {
@@ -69,6 +83,7 @@ public final class LogEpochs {
     /** Takes over the epochs of a master whose log begins with all of this one. */
     public void copy(BrokerEpochs ofMaster) throws IOException {
         sharedEnd = Long.MAX_VALUE;
+        hasFollowed = true;
         List<Epoch> copied =
                 ofMaster.epochs().stream()
                         .map(it -> new Epoch(it.number(), it.startOffset()))

@@ -168,6 +168,7 @@ public final class RoleKeeper implements AutoCloseable {
     private volatile long inSyncNanos; // when the controller last had this broker in sync
     private volatile boolean isOutOfSync;
     private volatile boolean canStandIn;
+    private volatile boolean areDisputesHeard;
     private volatile long masterSeenNanos;
 
     // confined to heartbeat
@@ -229,9 +230,10 @@ public final class RoleKeeper implements AutoCloseable {
         thread.wake();
     }
 
-    /** Asks the controller to let the logs decide, since this master lacks confirmed messages. Any thread. */
-    public void dispute(Master lacking) {
+    /** Asks the controller to let the logs decide, since this master lacks confirmed messages. Returns whether it will. Any thread. */
+    public boolean dispute(Master lacking) {
         disputedEpoch.set(lacking.epoch());
+        return areDisputesHeard;
     }
 
     /** The current master; empty if there is none, or if it is this broker. */
@@ -435,6 +437,7 @@ public final class RoleKeeper implements AutoCloseable {
             return;
         }
         ControllerAnswer now = answered.isPresent() ? answered.get() : elect();
+        areDisputesHeard = now.header().hearsDisputes();
         requireOurs(now);
         if (testimony.wasAsked()) {
             comparedEpoch = now.master().masterEpoch();

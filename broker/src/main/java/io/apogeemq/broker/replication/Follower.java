@@ -91,8 +91,10 @@ public final class Follower implements AutoCloseable {
             return compared;
         }
 
-        /** The replica refuses this master, which has confirmed nothing that the replica lacks. */
-        default void dispute(Master lacking) {}
+        /** The replica refuses this master, which has confirmed nothing that the replica lacks. Returns whether the logs will decide. */
+        default boolean dispute(Master lacking) {
+            return false;
+        }
     }
 
     public Follower(
@@ -312,11 +314,10 @@ public final class Follower implements AutoCloseable {
     /** If this log leads next, consumers may come with offsets from the master's tail. */
     private void dispute(Master lacking, long sharedEnd) {
         var cut = new RecentCut(store);
-        if (cut.find().orElse(RecentCut.SOMEWHERE) > sharedEnd) {
+        if (master.dispute(lacking) && cut.find().orElse(RecentCut.SOMEWHERE) > sharedEnd) {
             cut.mark(sharedEnd);
             onReusedOffsets.accept(sharedEnd);
         }
-        master.dispute(lacking);
     }
 
     /** A standby gets only confirmed bytes. The offset itself may be the end of a filler. */

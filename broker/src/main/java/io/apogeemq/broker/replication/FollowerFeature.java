@@ -119,8 +119,8 @@ public final class FollowerFeature {
             }
 
             @Override
-            public void dispute(Master lacking) {
-                election.onDispute().accept(lacking);
+            public boolean dispute(Master lacking) {
+                return election.onDispute().test(lacking);
             }
         };
     }

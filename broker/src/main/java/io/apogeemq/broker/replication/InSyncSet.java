@@ -349,7 +349,7 @@ final class InSyncSet implements Replicas, Slaves {
         }
     }
 
-    /** This master has acknowledged no send behind this offset, because no replica has had the log there. */
+    /** This master has confirmed no send behind this offset, because no replica has had the log there. */
     long copiedEnd() {
         lock.lock();
         try {

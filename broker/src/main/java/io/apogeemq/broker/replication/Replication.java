@@ -267,7 +267,9 @@ public final class Replication implements AutoCloseable {
         isBusy = (epoch > 0 || !connections.isEmpty()) && !becomesQuiet();
         if (epoch > 0 && !store.hasUnconfirmedTail()) { // an elected master acknowledges alone, too
             // Locks and offsets without a second copy must not keep it from following a better log.
-            confirmedNote.keep(Math.min(store.confirmed().value(), inSync.copiedEnd()));
+            long copied =
+                    Math.max(inSync.copiedEnd(), epochs.map(LogEpochs::followedEnd).orElse(0L));
+            confirmedNote.keep(Math.min(store.confirmed().value(), copied));
         } else if (epochs.isPresent()) {
             confirmedNote.keep(0);
         }

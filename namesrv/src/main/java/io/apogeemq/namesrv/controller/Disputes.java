@@ -1,5 +1,7 @@
 package io.apogeemq.namesrv.controller;
 
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.namesrv.controller.Hearing.Verdict;
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.namesrv.controller.model.ControllerState;
@@ -7,6 +9,7 @@ import io.apogeemq.namesrv.controller.model.ElectMaster;
 import io.apogeemq.namesrv.controller.model.LiveMember;
 import io.apogeemq.remoting.protocol.controller.Undecided;
 import io.apogeemq.remoting.protocol.controller.Undecided.Obstacle;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,15 +19,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Corrects a wrong election. A member disputes a master that lacks messages which the member knows to be confirmed. Then
- * the master stops, and a {@link Hearing} looks for a log that has all confirmed messages. If there is none, the master goes on.
+ * the master gives up its role, and a {@link Hearing} looks for a log that has all confirmed messages. If there is none, the master goes on.
  *
  * <p>Threads: safe for any thread. Only the leader has these facts; members repeat their dispute to the next one.
  */
 final class Disputes {
     private static final Logger log = LoggerFactory.getLogger(Disputes.class);
 
+    /** A member that never shows its log must not keep the set without a master. */
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
     /** @param heardInVain the members whose logs have decided nothing; empty while the dispute is open */
-    private record Dispute(int epoch, long master, Set<Long> heardInVain) {
+    private record Dispute(int epoch, long master, Deadline end, Set<Long> heardInVain) {
         boolean isAbout(BrokerGroup group) {
             return epoch == group.epoch() && master == group.master();
         }
@@ -32,9 +38,11 @@ final class Disputes {
 
     private final Heartbeats heartbeats;
     private final Hearings hearings;
+    private final Clock clock;
     private final Map<String, Dispute> latest = new ConcurrentHashMap<>(); // by broker name
 
-    Disputes(Heartbeats heartbeats, Hearings hearings) {
+    Disputes(Heartbeats heartbeats, Hearings hearings, Clock clock) {
+        this.clock = clock;
         this.heartbeats = heartbeats;
         this.hearings = hearings;
     }
@@ -52,7 +60,7 @@ final class Disputes {
                         .allMatch(it -> it.minCopies() > 0);
     }
 
-    /** A master is stopped again only if a member has come or gone since. */
+    /** A master loses its role again only if a member has come or gone since. */
     void raise(BrokerGroup group, long id) {
         Dispute last = latest.get(group.name());
         boolean isKnown =
@@ -68,8 +76,13 @@ final class Disputes {
                     group.master(),
                     group.epoch());
             hearings.forgetLogs(group);
-            latest.put(group.name(), new Dispute(group.epoch(), group.master(), Set.of()));
+            note(group, Set.of());
         }
+    }
+
+    private void note(BrokerGroup group, Set<Long> heardInVain) {
+        Deadline end = Deadline.after(PATIENCE, clock);
+        latest.put(group.name(), new Dispute(group.epoch(), group.master(), end, heardInVain));
     }
 
     /** Whether the master must not lead. */
@@ -98,17 +111,16 @@ final class Disputes {
             return Optional.empty();
         }
         Hearing hearing = hearings.hearing(group);
-        if (!hearing.isComplete()) {
+        Dispute dispute = latest.get(group.name());
+        if (!hearing.isComplete() && (dispute == null || !dispute.end.hasPassed())) {
             return Optional.of(hearing.waitFor(Obstacle.COMPARING));
         }
         Optional<ElectMaster> election = hearing.ofCompleteLog();
         if (election.isEmpty()) {
             log.warn(
-                    "no log is known to have all confirmed messages, so the master stays; 'mqadmin doctor' says what to do broker={}",
+                    "no other log is known to have all confirmed messages, so the master stays; 'mqadmin doctor' says what to do broker={}",
                     group.name());
-            latest.put(
-                    group.name(),
-                    new Dispute(group.epoch(), group.master(), heartbeats.alive(group)));
+            note(group, heartbeats.alive(group));
         }
         return election.map(Verdict::of);
     }

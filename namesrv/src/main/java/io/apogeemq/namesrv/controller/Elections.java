@@ -98,7 +98,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         this.raft = raft;
         this.heartbeats = heartbeats;
         this.hearings = new Hearings(heartbeats, machine.clock());
-        this.disputes = new Disputes(heartbeats, hearings);
+        this.disputes = new Disputes(heartbeats, hearings, machine.clock());
         this.sickNodes = new SickNodes(heartbeats, machine.clock());
         this.notices = notices;
         this.allowsUnclean = allowsUnclean;
@@ -475,7 +475,9 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
             return Verdict.of(candidates.named(wanted, false, new TreeSet<>()));
         }
         ElectMaster byRecord = candidates.best(allowsUnclean.getAsBoolean());
+        // An operator's election that is under way must not be undone.
         return disputes.verdict(candidates.group())
+                .filter(any -> running.getOrDefault(candidates.group().name(), 0) <= 1)
                 .or(() -> hearings.verdict(raft.state(), candidates.group(), byRecord))
                 .orElse(Verdict.of(byRecord));
     }

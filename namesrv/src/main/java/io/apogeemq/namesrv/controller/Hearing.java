@@ -253,15 +253,19 @@ final class Hearing {
         return isComplete;
     }
 
-    /** The election of the best log that has all that may be confirmed; empty if none is known to. */
+    /** The election of the best log that has all that may be confirmed; empty if none is known to, or if it leads already. */
     Optional<ElectMaster> ofCompleteLog() {
+        if (!isComplete) {
+            return Optional.empty();
+        }
         return heard.stream()
                 .filter(this::hasAllThatMayBeConfirmed)
                 .findFirst()
+                .filter(it -> it.id() != group.master() || !hasRecord)
                 .map(it -> alone(it, ElectionReason.LONGEST_LOG));
     }
 
-    /** Confirmed marks lag. So a tail that the leader lacks is given up only if too few members can have had it. */
+    /** Confirmed marks lag. So too few members to confirm anything may be absent, or have had a tail that the leader lacks. */
     private boolean hasAllThatMayBeConfirmed(Witness leader) {
         long withoutTail =
                 heard.stream()
@@ -269,9 +273,9 @@ final class Hearing {
                         .filter(leader::hasAllOf)
                         .count();
         int minCopies = heard.stream().mapToInt(it -> it.heartbeat.minCopies()).min().orElseThrow();
-        return isAgreed(leader, this::counts)
-                && (heard.stream().filter(this::counts).allMatch(leader::hasAllOf)
-                        || group.members().size() - withoutTail < minCopies);
+        boolean hasAll = heard.stream().filter(this::counts).allMatch(leader::hasAllOf);
+        long cleared = hasAll ? heard.size() : withoutTail;
+        return isAgreed(leader, this::counts) && group.members().size() - cleared < minCopies;
     }
 
     /** What an operator has chosen with {@code foundCluster}. */
