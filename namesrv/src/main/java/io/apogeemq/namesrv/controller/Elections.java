@@ -145,6 +145,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     @Override
     public void leaderChanged() {
         leadingSinceNanos = clock.nanoTime();
+        heartbeats.forgetEnds();
         hearings.leaderChanged();
         disputes.leaderChanged();
         loop.wake();

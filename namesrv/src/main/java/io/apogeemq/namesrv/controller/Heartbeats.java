@@ -253,6 +253,11 @@ final class Heartbeats {
                 : brokers.replace(broker, before, ended);
     }
 
+    /** Such a broker may have started again while another controller led, and may have a lease from that one. */
+    void forgetEnds() {
+        brokers.values().removeIf(Heard::hasEnded);
+    }
+
     /** Forgets brokers that are no members any more. */
     void retain(ControllerState state) {
         Predicate<Broker> isRemoved =

@@ -85,6 +85,24 @@ class ElectionsTest {
         assertFalse(elections.isRunning("a"));
     }
 
+    /** It may have started again meanwhile, and got a lease from another leader. */
+    @Test
+    void aNewLeaderTakesNoMasterForEndedThatItFoundSoEarlier() {
+        var connection = new FakeConnection();
+        heartbeats.onRegister("a", 1, "127.0.0.1:1", connection);
+        connection.close();
+        heartbeats.checkEnd("a", 1, () -> true);
+        assertEquals(
+                ResponseCode.CONTROLLER_ELECT_MASTER_FAILED,
+                elections.electBest(group()).join().code());
+
+        elections.leaderChanged();
+
+        assertEquals(
+                ResponseCode.CONTROLLER_MASTER_STILL_EXIST,
+                elections.electBest(group()).join().code());
+    }
+
     @Test
     void requestsDuringAnElectionShareItsOutcome() {
         uncommitted.remove(0).run();
