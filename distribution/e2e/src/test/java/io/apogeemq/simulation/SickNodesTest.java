@@ -11,7 +11,9 @@ import io.apogeemq.simulation.NodeSickness.Fault;
 import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.SeedRuns;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -215,9 +217,14 @@ class SickNodesTest {
         play(
                 it -> {
                     long longestNanos = it.time.random().nextLong(100, 500) * Timeline.MILLISECOND;
-                    for (int i = 0; i < 300; i++) {
-                        it.time.anyOf(it.cluster.hosts).freeze(it.time.upTo(longestNanos));
-                        it.time.sleep(200 * Timeline.MILLISECOND);
+                    // In rounds, or chance would make one node much later than the others.
+                    List<NodeHost> hosts = new ArrayList<>(it.cluster.hosts);
+                    for (int round = 0; round < 100; round++) {
+                        Collections.shuffle(hosts, new Random(it.time.random().nextLong()));
+                        for (NodeHost host : hosts) {
+                            host.freeze(it.time.upTo(longestNanos));
+                            it.time.sleep(200 * Timeline.MILLISECOND);
+                        }
                     }
                     it.requireSteady(0);
                 });
