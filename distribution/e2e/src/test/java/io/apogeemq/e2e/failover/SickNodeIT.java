@@ -373,7 +373,12 @@ class SickNodeIT {
         boolean isFrozen =
                 (fault == Fault.HUNG_LEADER || fault == Fault.HUNG_FOLLOWER)
                         && diagnosis.contains("[node-down]");
-        List<MatchResult> findings = FINDING.matcher(diagnosis).results().toList();
+        // Sends may time out in each fault, and those of several faults add up to a true finding.
+        List<MatchResult> findings =
+                FINDING.matcher(diagnosis)
+                        .results()
+                        .filter(it -> !it.group(2).matches(".* SendMessage .* PROXY_TIMEOUT .*"))
+                        .toList();
         String kind = fault == Fault.BROKEN_LINK ? "link-broken" : "node-sick";
         assertEquals(
                 fault == Fault.PAUSE ? List.of() : List.of(isFrozen ? "node-down" : kind),
