@@ -211,7 +211,13 @@ final class Heartbeats {
             Heard heard = brokers.get(new Broker(group.name(), id));
             boolean hasReport = heard != null && heard.report() != null;
             if (id == group.master() && !hasFailed(heard, readUntilNanos, leadingSinceNanos)) {
-                live.add(hasReport ? heard.report() : unheard(group));
+                // An older report may be of a process that was leaving, and whose successor has a
+                // lease.
+                boolean isCurrent =
+                        hasReport
+                                && (heard.isConnected(now)
+                                        || heard.atNanos() - leadingSinceNanos > 0);
+                live.add(isCurrent ? heard.report() : unheard(group));
             } else if (hasReport && heard.isConnected(now)) {
                 live.add(heard.report());
             }

@@ -104,6 +104,24 @@ class ElectionsTest {
     }
 
     @Test
+    void aNewLeaderTakesNoMasterForLeavingThatSaidSoEarlier() {
+        var connection = new FakeConnection();
+        var broker =
+                new BrokerHeartbeatRequestHeader("c", "127.0.0.1:1", "a", 1, 1, 9, 9, 600_000, 0);
+        heartbeats.onHeartbeat(
+                new ControllerHeartbeatRequestHeader(
+                        broker, Condition.LEAVING, true, Room.AMPLE, Set.of()),
+                connection);
+        connection.close();
+
+        elections.leaderChanged();
+
+        assertEquals(
+                ResponseCode.CONTROLLER_MASTER_STILL_EXIST,
+                elections.electBest(group()).join().code());
+    }
+
+    @Test
     void requestsDuringAnElectionShareItsOutcome() {
         uncommitted.remove(0).run();
         var broker =
