@@ -60,6 +60,31 @@ class ConfirmedOffsetTest {
     }
 
     @Test
+    void aFailedFlushIsStillDue() throws IOException {
+        AtomicBoolean fails = new AtomicBoolean();
+        StoreFiles files =
+                new ForwardingFiles(StoreFiles.onDisk()) {
+                    @Override
+                    public StoreFile open(Path path) throws IOException {
+                        if (fails.getAndSet(false)) {
+                            throw new IOException("Too many open files");
+                        }
+                        return super.open(path);
+                    }
+                };
+        try (var file = new ConfirmedFile(files, root.resolve("confirmed"), 0)) {
+            file.create();
+            file.advance(7);
+            fails.set(true);
+
+            file.flush();
+            assertTrue(file.needsFlush());
+            file.flush();
+            assertFalse(file.needsFlush());
+        }
+    }
+
+    @Test
     void anInterruptDuringAWriteLosesNoConfirmedOffset() throws IOException {
         AtomicBoolean interrupts = new AtomicBoolean(true);
         StoreFiles files =

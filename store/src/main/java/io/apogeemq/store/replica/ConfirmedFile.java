@@ -108,13 +108,10 @@ public final class ConfirmedFile implements AutoCloseable {
         // With a channel of its own, since an interrupt would close the one that is written.
         try (StoreFile same = files.open(path)) {
             same.force();
-        } catch (IOException e) {
-            log.debug(
-                    "the confirmed offset can't be flushed file={}",
-                    path,
-                    e); // the store reports its disk
+            flushedOffset = flushed;
+        } catch (IOException e) { // the store reports its disk
+            log.debug("the confirmed offset can't be flushed file={}", path, e);
         }
-        flushedOffset = flushed;
     }
 
     private void save() {
