@@ -72,6 +72,12 @@ final class Archive {
         found(chain.folder());
     }
 
+    /** The topic in the name of a folder below {@link #prefix}; empty if there is none. */
+    String topicOf(String folder) {
+        int end = folder.lastIndexOf('/');
+        return end < prefix.length() ? "" : folder.substring(prefix.length(), end);
+    }
+
     IOException lacks(Chain chain) {
         String last = chain.nameOf(chain.end() - 1);
         return new IOException(

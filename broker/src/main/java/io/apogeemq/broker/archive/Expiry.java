@@ -179,10 +179,13 @@ final class Expiry {
                 || !foreign.objectsIn(chain.folder()).isEmpty();
     }
 
+    /** Only its chain tells that a topic has given up the retention of its foreign objects on purpose. */
+    private boolean isNeededByTopic(Chain chain) throws IOException {
+        return unarchived.topics().containsKey(chain.topic()) || foreign.hasAnyOf(chain.topic());
+    }
+
     private void dropIfUnused(Chain chain) throws IOException {
-        if (chain.isDeleted()
-                ? !hasLeftovers(chain)
-                : !unarchived.topics().containsKey(chain.topic())) {
+        if (!(chain.isDeleted() ? hasLeftovers(chain) : isNeededByTopic(chain))) {
             journal.change(
                     () ->
                             archive.chains.inFolder(chain.folder()).filter(chain::equals).stream()

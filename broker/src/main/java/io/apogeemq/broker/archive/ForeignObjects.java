@@ -124,6 +124,16 @@ final class ForeignObjects {
         return names;
     }
 
+    /** Whether any folder of a topic has foreign files. Asks the archive unless the last {@link #find} saw some. */
+    boolean hasAnyOf(String topic) throws IOException {
+        if (found.stream().anyMatch(it -> archive.topicOf(it.folder()).equals(topic))) {
+            return true;
+        }
+        List<String> names = new ArrayList<>();
+        archive.objects.list(archive.prefix + topic + '/', object -> names.add(object.name()));
+        return names.stream().anyMatch(this::isForeign);
+    }
+
     static String folderOf(String name) {
         return name.substring(0, name.lastIndexOf('/'));
     }

@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,6 +111,53 @@ final class Salvage {
                 !archive.chains.isRestored()
                         && archive.chains.inFolder(found.chain().folder()).isPresent();
         return isUpToDate ? List.of() : core.topics().entriesForCreating(found.widened(topic));
+    }
+
+    /** A topic whose settings and chain are both lost gets the retention of its objects, or new messages would expire early. */
+    void restoreRetentions() throws IOException {
+        // If a topic has several folders, the newest one has the largest name.
+        List<ArchiveStatus.Foreign> folders = foreign.found();
+        for (int at = folders.size() - 1; at >= 0; at--) {
+            String folder = folders.get(at).folder();
+            if (undecided(archive.topicOf(folder)).isPresent()) {
+                try {
+                    Adoption.of(archive, folder)
+                            .filter(this::fitsTopic)
+                            .ifPresent(this::restoreRetention);
+                } catch (DamagedObject | NoSuchFileException e) {
+                    log.warn("a foreign object can't be read folder={}", folder, e);
+                }
+            }
+        }
+    }
+
+    private void restoreRetention(Adoption found) {
+        String name = found.chain().topic();
+        long millis = found.chain().retentionMillis();
+        Supplier<List<StateEntry>> entries =
+                () ->
+                        undecided(name)
+                                .map(it -> RaisedRetentions.atLeast(it, millis))
+                                .map(core.topics()::entriesForCreating)
+                                .orElse(List.of());
+        if (Retention.isLongerThan(found.topic(), unarchived.logRetention())
+                && core.state().journal().change(entries)) {
+            log.warn(
+                    "a topic without the attribute 'retention' gets that of its foreign objects topic={} retention={}",
+                    name,
+                    Retention.text(Duration.ofMillis(millis)));
+        }
+    }
+
+    /** The topic, if neither it nor a chain says how long its messages are kept. */
+    private Optional<TopicConfig> undecided(String topic) {
+        return core.topics()
+                .configs()
+                .find(topic)
+                .filter(
+                        it ->
+                                Retention.of(it).isEmpty()
+                                        && archive.chains.ofTopic(topic).isEmpty());
     }
 
     /** Copies what is damaged in the log. Reads nothing unless there is new damage, or a new foreign object. */

@@ -54,6 +54,7 @@ final class Upkeep {
     private volatile long restsUntilNanos;
     private long nextCheckNanos;
     private long nextProbeNanos;
+    private boolean isSurveyNew;
     private volatile long nextSurveyNanos;
 
     Upkeep(
@@ -160,6 +161,7 @@ final class Upkeep {
         if (now - nextSurveyNanos >= 0) {
             long began = host.clock().nanoTime(); // a slow probe says nothing of the listing
             survey();
+            isSurveyNew = true;
             nextSurveyNanos = now + SURVEY_NANOS;
             long took = host.clock().nanoTime() - began;
             restsUntilNanos = now + (took > LONG_SURVEY_NANOS ? 10 * took : 0);
@@ -167,14 +169,18 @@ final class Upkeep {
         if (archive.chains.isRestored()) {
             return false;
         }
-        replaceDamaged();
+        useForeignObjects();
         boolean hasRemoved = removals.deleteDue();
         return expiry.deleteDue() || hasRemoved;
     }
 
     /** Its failure must not keep log files, whose room the copies may need. */
-    private void replaceDamaged() {
+    private void useForeignObjects() {
         try {
+            if (isSurveyNew) {
+                salvage.restoreRetentions();
+                isSurveyNew = false;
+            }
             salvage.replaceDamaged();
             archive.problems.clear(SALVAGE);
         } catch (IOException | RequestRefused e) {

@@ -107,6 +107,27 @@ class ArchiveUpkeepTest {
     }
 
     @Test
+    void aTopicGetsTheRetentionOfItsForeignObjectsUntilThatIsRemoved() {
+        broker.close();
+        broker = new ArchivingBroker(directory.resolve("new"), archive, "archiveDeleteDelay=0");
+        broker.create("T", 1, "");
+        broker.send("T", 0, 1, 10);
+        broker.fixture.restart();
+        until(() -> !broker.status().topics().isEmpty());
+        String own = broker.awaitArchived("T").folder();
+
+        broker.changeAttributes("T", "-retention");
+        broker.fixture.skip(Duration.ofDays(4));
+        until(() -> broker.files().stream().noneMatch(it -> it.startsWith(own)));
+        broker.fixture.restart();
+        broker.create("U", 1, "+retention=10d");
+        broker.send("U", 0, 1, 10);
+        broker.awaitArchived("U");
+
+        assertEquals(own, broker.status("T").folder());
+    }
+
+    @Test
     void keepsAnObjectThatWasAdoptedWhileItsUploadWasRepeated() throws IOException {
         List<ObjectIndex> before = broker.objects(folder);
         String term = ObjectName.parse(before.get(0).name()).orElseThrow().term();

@@ -96,20 +96,15 @@ public final class ArchivingBroker implements AutoCloseable {
 
     /** Of a topic with one queue, whatever that drops. */
     void setRetention(String topic, String retention) {
+        changeAttributes(topic, "+retention=" + retention);
+    }
+
+    void changeAttributes(String topic, String changes) {
         succeeds(
                 fixture.call(
                         RequestCode.UPDATE_AND_CREATE_TOPIC,
                         new CreateTopicRequestHeader(
-                                topic,
-                                "TBW102",
-                                1,
-                                1,
-                                6,
-                                "SINGLE_TAG",
-                                0,
-                                false,
-                                "+retention=" + retention,
-                                true)));
+                                topic, "TBW102", 1, 1, 6, "SINGLE_TAG", 0, false, changes, true)));
     }
 
     void set(String setting) {

@@ -297,6 +297,23 @@ class ScriptedMishapsTest {
                 });
     }
 
+    @Test
+    void aTopicIsStillArchivedWhenOnlyItsObjectsKnowItsRetention() {
+        MishapScenario.play(
+                new Plan(ASYNC_MASTER, 1, false, false, SHORT_LOG),
+                it -> {
+                    BrokerHost master = it.deployment.master();
+                    it.pass(6);
+                    it.mishaps.loseTable(master, "topics.json", 0);
+                    it.pass(3);
+                    for (long file : List.copyOf(master.log().keySet())) {
+                        it.mishaps.damage(master, LOST_FILE, file, 0, Timeline.SECOND);
+                    }
+                    it.mishaps.loseTable(master, "archive.json", Timeline.SECOND);
+                    it.pass(60);
+                });
+    }
+
     /** Before any operator helps. */
     private static void assertConsumesArchive(MishapScenario it) {
         it.pass(6);
