@@ -24,10 +24,12 @@ final class Promises {
     /** A message that was acknowledged or delivered; its body begins with its name. */
     private record Promise(String name, long physicalOffset) {
         boolean isKeptBy(BrokerHost broker) {
+            return isInLogOf(broker) || physicalOffset < broker.logStart();
+        }
+
+        boolean isInLogOf(BrokerHost broker) {
             return broker.has(
-                            physicalOffset + BODY_POSITION,
-                            name.getBytes(StandardCharsets.US_ASCII))
-                    || physicalOffset < broker.logStart();
+                    physicalOffset + BODY_POSITION, name.getBytes(StandardCharsets.US_ASCII));
         }
     }
 
@@ -189,7 +191,14 @@ final class Promises {
         log.info("an unclean election leaves {} promises", promises.size());
         electedUncleanlyAt = time.now();
         // Its log has every change that was confirmed before one of its messages was sent.
-        gaps.add(new Gap(promises.values().stream().max(Long::compare).orElse(0L), time.now()));
+        // A message below its start proves nothing, since it may be of another history.
+        long lastSentAt =
+                promises.entrySet().stream()
+                        .filter(it -> it.getKey().isInLogOf(master))
+                        .mapToLong(Map.Entry::getValue)
+                        .max()
+                        .orElse(0);
+        gaps.add(new Gap(lastSentAt, time.now()));
     }
 
     private BrokerHost brokerAt(String address) {
