@@ -8,6 +8,7 @@ import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader
 import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.protocol.controller.SickNode.Symptom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * What the heartbeats say about one node at one moment. A broker that runs on no node counts as a node of its own.
@@ -27,7 +28,7 @@ final class NodeSymptoms {
     private static final Duration HUNG_AFTER = Duration.ofSeconds(3);
 
     private final String name;
-    private final Set<NodeSymptoms> peers = new HashSet<>(); // in its replica sets
+    private final List<List<NodeSymptoms>> peersBySet = new ArrayList<>();
     private final Set<NodeSymptoms> masters = new HashSet<>(); // of its slaves
     private final Set<NodeSymptoms> droppedBy = new HashSet<>();
     private final Set<NodeSymptoms> suspectedBy = new HashSet<>();
@@ -77,8 +78,8 @@ final class NodeSymptoms {
             BrokerGroup group, long id, Map<Long, NodeSymptoms> members, Heartbeats heartbeats) {
         ControllerHeartbeatRequestHeader own = heartbeats.latest(group.name(), id).orElseThrow();
         isNode = own.standing() != Standing.ELSEWHERE;
-        peers.addAll(members.values());
-        peers.remove(this);
+        List<NodeSymptoms> peers = members.values().stream().filter(it -> it != this).toList();
+        peersBySet.add(peers);
         if (isNode && own.standing() != Standing.SERVED) {
             return; // it copies, and its master may mean an earlier process
         }
@@ -93,7 +94,9 @@ final class NodeSymptoms {
                                     HUNG_AFTER.toMillis(), own.broker().heartbeatTimeoutMillis());
         }
         NodeSymptoms master = members.get(group.master());
-        if (peers.contains(master) && heartbeats.isAlive(group.name(), group.master())) {
+        if (master != null
+                && peers.contains(master)
+                && heartbeats.isAlive(group.name(), group.master())) {
             masters.add(master);
             var said = heartbeats.latest(group.name(), group.master());
             if (said.filter(it -> it.slow().contains(id)).isPresent()) {
@@ -123,8 +126,15 @@ final class NodeSymptoms {
         return name;
     }
 
-    Stream<String> peers() {
-        return peers.stream().map(NodeSymptoms::name);
+    /** Whether that holds for half of its peers in one set. While a copy moves, one of three may be in its own zone. */
+    boolean hasPeersThat(Predicate<String> holds) {
+        for (List<NodeSymptoms> peers : peersBySet) {
+            long count = peers.stream().map(NodeSymptoms::name).filter(holds).count();
+            if (count > 0 && 2 * count >= peers.size()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean isSilent() {

@@ -31,7 +31,7 @@ final class SickNodes {
     /** The masters have seen by then that a silent node is back. */
     private static final Duration RETURN_TIME = Duration.ofSeconds(5);
 
-    /** If a peer has lately stalled for so long, the storage of all may be at fault, and no election would help. */
+    /** If peers have lately stalled for so long, the storage of all may be at fault, and no election would help. */
     private static final Duration PEER_STALL = Duration.ofSeconds(1);
 
     private static final Duration PEER_MEMORY = Duration.ofSeconds(10);
@@ -118,7 +118,7 @@ final class SickNodes {
         if (!node.isDroppedOneSidedly()) {
             oneSided.remove(node.name());
         }
-        if (node.hangs() && node.peers().noneMatch(stalled::containsKey)) {
+        if (node.hangs() && !node.hasPeersThat(stalled::containsKey)) {
             return Optional.of(new Verdict(true, Deadline.after(Duration.ZERO, clock)));
         }
         if (node.witnesses() > 0 && sick.containsKey(node.name())) {
