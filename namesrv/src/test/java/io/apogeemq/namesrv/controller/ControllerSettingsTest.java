@@ -1,6 +1,7 @@
 package io.apogeemq.namesrv.controller;
 
 import static io.apogeemq.common.Deadlines.PATIENCE;
+import static io.apogeemq.remoting.code.ResponseCode.CONTROLLER_ELECT_MASTER_FAILED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -48,8 +49,9 @@ class ControllerSettingsTest {
             behind.join();
             master.heartbeat(1, 0, Duration.ofMillis(500));
             master.disconnect();
+            behind.heartbeat(1, 0, PATIENCE);
             await().atMost(PATIENCE)
-                    .until(() -> behind.heartbeat(1, 0, PATIENCE).masterAddress().isEmpty());
+                    .until(() -> behind.elect().code() == CONTROLLER_ELECT_MASTER_FAILED);
 
             behind.send(
                     RequestCode.UPDATE_CONTROLLER_CONFIG,
