@@ -74,14 +74,9 @@ public final class Guard implements AutoCloseable {
     private static final Duration PAUSE_AFTER_WRONG = Duration.ofMillis(100);
     private static final int LANES_PER_ADDRESS = 32;
 
-    /** All that refers to the parts of a server. */
-    private static final class Sources {
-        final Map<Integer, Permission> permissions = new ConcurrentHashMap<>();
-        volatile BooleanSupplier isLogOnly;
-        volatile Supplier<AccessRules> rules;
-        volatile BooleanSupplier mayLackUsers = () -> false;
-        volatile Supplier<String> rulesProblem = () -> "";
-        volatile UnaryOperator<String> parents = UnaryOperator.identity();
+    /** The guard that a server has now. {@link Rights} outlast a role, and must keep nothing of it alive. */
+    static final class Latest {
+        volatile Guard guard;
     }
 
     private final AccessConfig config;
@@ -95,7 +90,13 @@ public final class Guard implements AutoCloseable {
     private final AdminAddresses admins;
     private final int[] unsignedCodes;
     private final int[] unruledCodes;
-    private volatile Sources sources = new Sources();
+    private final BooleanSupplier isLogOnly;
+    private final Map<Integer, Permission> permissions = new ConcurrentHashMap<>();
+    private volatile Supplier<AccessRules> rules;
+    private volatile BooleanSupplier mayLackUsers = () -> false;
+    private volatile Supplier<String> rulesProblem = () -> "";
+    private volatile UnaryOperator<String> parents = UnaryOperator.identity();
+    private volatile Latest latest = new Latest();
 
     /**
      * Knows the inner credentials and the initial user, until it gets other {@link #useRules rules}.
@@ -114,7 +115,7 @@ public final class Guard implements AutoCloseable {
             Optional<TlsServer> tls,
             IntFunction<Workers> auditThread) {
         this.config = config;
-        sources.isLogOnly = isLogOnly;
+        this.isLogOnly = isLogOnly;
         this.cluster = cluster;
         this.clock = clock;
         this.tls = tls;
@@ -130,18 +131,17 @@ public final class Guard implements AutoCloseable {
                         .map(it -> User.superUser(it.accessKey(), Secret.of(it.secretKey())))
                         .toList();
         AccessRules fixed = AccessRules.of(initial, AddressSet.NONE);
-        sources.rules = () -> fixed;
+        rules = () -> fixed;
+        latest.guard = this;
     }
 
-    /**
-     * Call before this guard is used. The {@link Rights} of connected clients still refer to earlier guards. From now
-     * on those ask what this one asks, so they see today's users and keep nothing of their role alive.
-     */
+    /** Call before this guard is used. It takes over the {@link Rights} of connected clients, and the sources of users. */
     public void succeed(Guard earlier) {
-        earlier.sources.isLogOnly = sources.isLogOnly;
-        earlier.sources.rulesProblem = sources.rulesProblem;
-        earlier.sources.permissions.clear();
-        sources = earlier.sources;
+        rules = earlier.rules;
+        mayLackUsers = earlier.mayLackUsers;
+        parents = earlier.parents;
+        latest = earlier.latest;
+        latest.guard = this;
     }
 
     private static int[] sorted(Set<Integer> codes) {
@@ -150,17 +150,17 @@ public final class Guard implements AutoCloseable {
 
     /** Takes the users from there, anew for each question. */
     public void useRules(Supplier<AccessRules> current) {
-        sources.rules = current;
+        rules = current;
     }
 
     /** Meanwhile a signature that does not match is answered so that the client tries another server, or again. */
     public void mayLackUsersWhile(BooleanSupplier condition) {
-        sources.mayLackUsers = condition;
+        mayLackUsers = condition;
     }
 
     /** @param current the topic whose rules apply to a light queue; empty if it does not exist yet */
     public void useParents(UnaryOperator<String> current) {
-        sources.parents = current;
+        parents = current;
     }
 
     long nowMillis() {
@@ -168,12 +168,12 @@ public final class Guard implements AutoCloseable {
     }
 
     String parentOf(String lightQueue) {
-        return sources.parents.apply(lightQueue);
+        return parents.apply(lightQueue);
     }
 
     /** Tells tools why the rules are older than their file; an empty text: they are not. */
     public void reportRulesProblem(Supplier<String> current) {
-        sources.rulesProblem = current;
+        rulesProblem = current;
     }
 
     public AccessConfig config() {
@@ -182,7 +182,7 @@ public final class Guard implements AutoCloseable {
 
     /** The users at this moment. */
     public AccessRules rules() {
-        return sources.rules.get();
+        return rules.get();
     }
 
     /** Requests that were refused, or would have been. */
@@ -197,12 +197,12 @@ public final class Guard implements AutoCloseable {
 
     /** The permissions of the server's requests, by code. */
     public Map<Integer, Permission> permissions() {
-        return Map.copyOf(sources.permissions);
+        return Map.copyOf(permissions);
     }
 
     /** Notes the permission of a code, and returns whether its requests have to pass {@link #admit}. */
     public boolean declare(int code, Permission permission) {
-        sources.permissions.put(code, permission);
+        permissions.put(code, permission);
         boolean watchesAdmins = config.audits() || !config.adminAddresses().isEmpty();
         return config.isEnabled()
                 ? permission.kind() != Kind.PUBLIC || permission.isConditional()
@@ -221,7 +221,7 @@ public final class Guard implements AutoCloseable {
         IpAddress from = peer.address();
         if (permission.kind() == Kind.PUBLIC) {
             return new Rights(
-                    this, Sender.nameless(Proof.NONE, from, false), code, permission, null);
+                    latest, Sender.nameless(Proof.NONE, from, false), code, permission, null);
         }
         boolean isForwarded = request.fields().has(Forwarded.ADDRESS);
         Sender sender;
@@ -238,7 +238,7 @@ public final class Guard implements AutoCloseable {
         }
         boolean isChange = permission.kind() == Kind.CHANGE;
         return new Rights(
-                this, sender, code, permission, isChange ? audit.begin(sender, request) : null);
+                latest, sender, code, permission, isChange ? audit.begin(sender, request) : null);
     }
 
     private boolean isUnasked(int code) {
@@ -328,7 +328,7 @@ public final class Guard implements AutoCloseable {
         if (now.whiteAddresses().contains(from)) {
             return Sender.nameless(Proof.WHITE_ADDRESS, from, isForwarded);
         }
-        if (!name.isEmpty() && !isLogOnly() && sources.mayLackUsers.getAsBoolean()) {
+        if (!name.isEmpty() && !isLogOnly() && mayLackUsers.getAsBoolean()) {
             // Only the secrets that this server has could be guessed here.
             if (now.user(name).isPresent() || authenticator.isNameOfServer(name)) {
                 countWrong(name, from, peer, now);
@@ -421,7 +421,7 @@ public final class Guard implements AutoCloseable {
                 rules().whiteAddresses().patterns(),
                 config.innerCredentials().isPresent(),
                 config.audits(),
-                sources.rulesProblem.get(),
+                rulesProblem.get(),
                 refusals(),
                 tls.filter(it -> it.mode() == TlsMode.ENFORCING).isPresent(),
                 tls.flatMap(TlsServer::certificateExpiry).map(Instant::toEpochMilli).orElse(0L),
@@ -483,7 +483,7 @@ public final class Guard implements AutoCloseable {
     }
 
     boolean isLogOnly() {
-        return sources.isLogOnly.getAsBoolean();
+        return isLogOnly.getAsBoolean();
     }
 
     String cluster() {

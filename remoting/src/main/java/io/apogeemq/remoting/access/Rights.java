@@ -52,18 +52,27 @@ public final class Rights {
                     TopicName.TRANSACTION_OP,
                     TopicName.TRANSACTION_CHECK_EXHAUSTED);
 
-    private final Guard guard;
+    private final Guard.Latest latest;
     private final Sender sender;
     private final int code;
     private final Permission permission;
     private final AuditLog.Change change; // null: not in the audit log
 
-    Rights(Guard guard, Sender sender, int code, Permission permission, AuditLog.Change change) {
-        this.guard = guard;
+    Rights(
+            Guard.Latest latest,
+            Sender sender,
+            int code,
+            Permission permission,
+            AuditLog.Change change) {
+        this.latest = latest;
         this.sender = sender;
         this.code = code;
         this.permission = permission;
         this.change = change;
+    }
+
+    private Guard guard() {
+        return latest.guard;
     }
 
     /** Checks the permission that the request was declared with. */
@@ -106,7 +115,10 @@ public final class Rights {
         return sender.secret() == null
                 ? new Forwarded(from.getHostAddress(), user(), "", "")
                 : Forwarded.signed(
-                        from.getHostAddress(), user(), sender.secret().reveal(), guard.nowMillis());
+                        from.getHostAddress(),
+                        user(),
+                        sender.secret().reveal(),
+                        guard().nowMillis());
     }
 
     /** Whether the servers' secret has signed the request. */
@@ -153,7 +165,7 @@ public final class Rights {
 
     /** Whether the user has been deleted or disabled since, or has lost the secret. */
     public boolean isRevoked() {
-        return !isUnlimited() && !guard.isLogOnly() && current() == null;
+        return !isUnlimited() && !guard().isLogOnly() && current() == null;
     }
 
     // ---- topics and groups
@@ -206,18 +218,18 @@ public final class Rights {
     public void requireStored(String topic, List<Action> anyOf) {
         note("topic", topic);
         if (!allowsTopic(topic, anyOf) && isWorthTelling(anyOf, topic)) {
-            guard.deny(
-                    sender,
-                    code,
-                    permission,
-                    needs(anyOf, "topic", topic),
-                    text(anyOf) + " on the topic of that message");
+            guard().deny(
+                            sender,
+                            code,
+                            permission,
+                            needs(anyOf, "topic", topic),
+                            text(anyOf) + " on the topic of that message");
         }
     }
 
     /** Whether the sender may still be handed a message of this topic; logs nothing. */
     public boolean mayUse(String topic, List<Action> anyOf) {
-        return allowsTopic(topic, anyOf) || guard.isLogOnly();
+        return allowsTopic(topic, anyOf) || guard().isLogOnly();
     }
 
     /** Whether {@link #requireReading} would pass; logs nothing. */
@@ -227,18 +239,18 @@ public final class Rights {
 
     /** Whether the sender may still be a member of this group; logs nothing. */
     public boolean mayJoin(String group) {
-        return allows(ResourceType.GROUP, group, SUB) || guard.isLogOnly();
+        return allows(ResourceType.GROUP, group, SUB) || guard().isLogOnly();
     }
 
     public void requireCluster(List<Action> anyOf) {
-        if (!isUnlimited() && !allows(ResourceType.CLUSTER, guard.cluster(), anyOf)) {
-            deny(anyOf, "cluster", guard.cluster());
+        if (!isUnlimited() && !allows(ResourceType.CLUSTER, guard().cluster(), anyOf)) {
+            deny(anyOf, "cluster", guard().cluster());
         }
     }
 
     /** List on all topics or groups, or Get on the cluster. */
     public void requireListing(ResourceType type) {
-        if (!allows(type, "", SHOW) && !allows(ResourceType.CLUSTER, guard.cluster(), SHOW)) {
+        if (!allows(type, "", SHOW) && !allows(ResourceType.CLUSTER, guard().cluster(), SHOW)) {
             deny(List.of(Action.LIST), type == ResourceType.TOPIC ? "topic" : "group", "");
         }
     }
@@ -272,11 +284,11 @@ public final class Rights {
         if (TopicName.isRetry(topic)) {
             return allowsRetries(topic.substring(TopicName.RETRY_PREFIX.length()), anyOf);
         }
-        if (isInternal(topic) && guard.authorizes(code) && isAboutMessages(anyOf)) {
+        if (isInternal(topic) && guard().authorizes(code) && isAboutMessages(anyOf)) {
             return isSuperUser();
         }
         if (LightQueueName.isLight(topic)) {
-            String parent = guard.parentOf(topic);
+            String parent = guard().parentOf(topic);
             if (!parent.isEmpty()) {
                 return allows(ResourceType.TOPIC, parent, anyOf);
             }
@@ -309,9 +321,9 @@ public final class Rights {
         if (isUnlimited()) {
             return true;
         }
-        AccessRules rules = guard.rules();
+        AccessRules rules = guard().rules();
         User user = sender.userIn(rules);
-        if (user == null || !guard.authorizes(code)) {
+        if (user == null || !guard().authorizes(code)) {
             return user != null;
         }
         String resource = name.isEmpty() ? ALL_NAMES : name;
@@ -327,13 +339,13 @@ public final class Rights {
         return switch (sender.proof()) {
             case NONE -> false;
             case NOT_ASKED, SERVER, SERVER_ADDRESS -> true;
-            case TOLERATED -> guard.isLogOnly();
-            case USER, WHITE_ADDRESS -> guard.rules().whiteAddresses().contains(sender.address());
+            case TOLERATED -> guard().isLogOnly();
+            case USER, WHITE_ADDRESS -> guard().rules().whiteAddresses().contains(sender.address());
         };
     }
 
     private User current() {
-        return sender.userIn(guard.rules());
+        return sender.userIn(guard().rules());
     }
 
     private static boolean isSuper(User user) {
@@ -350,13 +362,13 @@ public final class Rights {
 
     /** A client that would be refused may send at full speed in log-only mode: that builds no texts. */
     private boolean isWorthTelling(List<Action> anyOf, String name) {
-        return !guard.isLogOnly()
+        return !guard().isLogOnly()
                 || permission.isRestricted()
-                || guard.isNews(sender, code, 31 * anyOf.get(0).ordinal() + name.hashCode());
+                || guard().isNews(sender, code, 31 * anyOf.get(0).ordinal() + name.hashCode());
     }
 
     private void deny(String needs) {
-        guard.deny(sender, code, permission, needs, needs);
+        guard().deny(sender, code, permission, needs, needs);
     }
 
     private static String needs(List<Action> anyOf, String type, String name) {

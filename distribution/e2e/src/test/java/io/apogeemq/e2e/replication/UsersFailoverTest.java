@@ -23,6 +23,7 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.remoting.access.Guard;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.simulation.Reachable;
 import java.nio.file.Path;
@@ -188,6 +189,8 @@ class UsersFailoverTest {
                                     // The shared threads lead to the other broker.
                                     assertEquals(2, paths.size(), paths::toString);
                                 }
+                                String guards = Reachable.pathsTo(Guard.class, a).toString();
+                                assertFalse(guards.contains("/Rights/"), guards);
                             });
         }
     }
