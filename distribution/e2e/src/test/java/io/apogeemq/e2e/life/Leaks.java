@@ -7,10 +7,8 @@ import io.apogeemq.e2e.failover.Stutter;
 import io.apogeemq.e2e.failover.ThreeNodes;
 import io.apogeemq.e2e.journey.BusyCluster;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Finds what a churn leaves behind in the {@link Levels} of the nodes and the visitor. Confined to the test's thread. */
@@ -43,6 +41,8 @@ final class Leaks {
                             "\\.(EntryWindow|EntryBuffer)$",
                             // The paths of queue files have a fixed number of slots.
                             "QueueFiles\\$Named$",
+                            // Each connection and each member keeps the proof of its user.
+                            "access\\.(Sender|Secret)$",
                             // Each connection has small caches.
                             "\\.(HostAddress|HeaderLayout|KnownValues|FieldTable)$"));
 
@@ -55,26 +55,23 @@ final class Leaks {
     }
 
     /**
-     * Plays the churn twice. Fails if a count rises by so much both times, and then stays up. A cache that
-     * fills rises only once, and what is swept now and then does not stay.
-     *
-     * @param isKnown the counts whose rise is still to be mended, and is only printed
+     * Plays the churn up to so many times. Fails if a count rises by so much each time, and then stays up. A cache
+     * stops rising when it is full, and what is swept now and then does not stay.
      */
-    void assertNone(Runnable churn, int least, Predicate<String> isKnown) {
-        Map<String, Levels> first = levels();
+    void assertNone(Runnable churn, int rounds, int least) {
+        Map<String, Levels> before = levels();
         churn.run();
-        Map<String, Levels> second = levels();
-        churn.run();
-        Map<String, Long> risen = rises(first, second, least);
-        risen.keySet().retainAll(rises(second, levels(), least).keySet());
-        List<String> known = risen.keySet().stream().filter(isKnown).toList();
-        if (!known.isEmpty()) {
-            LifeIT.say("KNOWN to rise: " + known);
-            known.forEach(risen::remove);
+        Map<String, Levels> after = levels();
+        Map<String, Long> risen = rises(before, after, least);
+        for (int round = 1; round < rounds && !risen.isEmpty(); round++) {
+            churn.run();
+            before = after;
+            after = levels();
+            risen.keySet().retainAll(rises(before, after, least).keySet());
         }
         for (int i = 0; i < SAMPLES && !risen.isEmpty(); i++) {
             Stutter.pause(BETWEEN_SAMPLES);
-            risen.keySet().retainAll(rises(second, levels(), least).keySet());
+            risen.keySet().retainAll(rises(before, levels(), least).keySet());
         }
         assertEquals(Map.of(), risen, "what rises with each round");
     }

@@ -155,13 +155,9 @@ class LifeIT {
     @Order(3)
     void churnLeavesNothingBehind() {
         var leaks = new Leaks(cluster, visitor);
-        leaks.assertNone(() -> visit(VISITS), VISITS / Visitor.KINDS_OF_CONSUMERS, any -> false);
-        // Each member gets two new terms. They leave small objects, such as
-        // Authenticator$LastProof.
-        leaks.assertNone(
-                this::passTheLeadAround,
-                2,
-                it -> it.matches("mq. io\\.apogeemq.*") && !it.endsWith(".BrokerTerm"));
+        leaks.assertNone(() -> visit(VISITS), 2, VISITS / Visitor.KINDS_OF_CONSUMERS);
+        // Each member gets two new terms in a round. It takes a few until all clients have met it.
+        leaks.assertNone(this::passTheLeadAround, 6, 2);
     }
 
     private void passTheLeadAround() {
