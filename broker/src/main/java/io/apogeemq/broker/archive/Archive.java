@@ -6,6 +6,7 @@ import io.apogeemq.store.archive.ObjectName;
 import io.apogeemq.store.archive.ObjectReader;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -70,6 +71,12 @@ final class Archive {
             throw lacks(chain);
         }
         found(chain.folder());
+    }
+
+    /** For a folder or a term. Later ones are larger, as long as the clocks agree. */
+    static String id(long millis, int salt) {
+        HexFormat hex = HexFormat.of();
+        return hex.toHexDigits(millis).substring(4) + hex.toHexDigits(salt);
     }
 
     /** The topic in the name of a folder below {@link #prefix}; empty if there is none. */

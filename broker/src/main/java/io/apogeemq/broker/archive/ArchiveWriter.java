@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,11 +102,8 @@ final class ArchiveWriter {
         this.term = newId();
     }
 
-    /** Later ones are larger, as long as the clocks agree. */
     private String newId() {
-        HexFormat hex = HexFormat.of();
-        return hex.toHexDigits(host.clock().millis()).substring(4)
-                + hex.toHexDigits(random.nextInt());
+        return Archive.id(host.clock().millis(), random.nextInt());
     }
 
     /** Name of the object that may be stored but not recorded yet; empty if there is none. */

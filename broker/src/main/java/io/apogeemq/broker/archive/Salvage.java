@@ -17,11 +17,12 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,17 +115,19 @@ final class Salvage {
     }
 
     /** A topic whose settings and chain are both lost gets the retention of its objects, or new messages would expire early. */
-    void restoreRetentions() throws IOException {
+    void restoreRetentions() {
+        Set<String> read = new HashSet<>();
         // If a topic has several folders, the newest one has the largest name.
         List<ArchiveStatus.Foreign> folders = foreign.found();
         for (int at = folders.size() - 1; at >= 0; at--) {
             String folder = folders.get(at).folder();
-            if (undecided(archive.topicOf(folder)).isPresent()) {
+            String topic = archive.topicOf(folder);
+            if (!read.contains(topic) && undecided(topic).isPresent()) {
                 try {
-                    Adoption.of(archive, folder)
-                            .filter(this::fitsTopic)
-                            .ifPresent(this::restoreRetention);
-                } catch (DamagedObject | NoSuchFileException e) {
+                    Optional<Adoption> found = Adoption.of(archive, folder);
+                    found.ifPresent(it -> read.add(topic));
+                    found.filter(this::fitsTopic).ifPresent(this::restoreRetention);
+                } catch (IOException e) {
                     log.warn("a foreign object can't be read folder={}", folder, e);
                 }
             }
@@ -132,21 +135,31 @@ final class Salvage {
     }
 
     private void restoreRetention(Adoption found) {
-        String name = found.chain().topic();
-        long millis = found.chain().retentionMillis();
-        Supplier<List<StateEntry>> entries =
-                () ->
-                        undecided(name)
-                                .map(it -> RaisedRetentions.atLeast(it, millis))
-                                .map(core.topics()::entriesForCreating)
-                                .orElse(List.of());
         if (Retention.isLongerThan(found.topic(), unarchived.logRetention())
-                && core.state().journal().change(entries)) {
+                && core.state().journal().change(() -> entriesForRetention(found.chain()))) {
             log.warn(
                     "a topic without the attribute 'retention' gets that of its foreign objects topic={} retention={}",
-                    name,
-                    Retention.text(Duration.ofMillis(millis)));
+                    found.chain().topic(),
+                    Retention.text(Duration.ofMillis(found.chain().retentionMillis())));
         }
+    }
+
+    /** With a chain, which remembers it if an operator removes the attribute again. */
+    private List<StateEntry> entriesForRetention(Chain lost) {
+        TopicConfig topic = undecided(lost.topic()).orElse(null);
+        if (topic == null) {
+            return List.of();
+        }
+        long millis = lost.retentionMillis();
+        String id = Archive.id(core.host().clock().millis(), lost.folder().hashCode());
+        List<StateEntry> entries =
+                new ArrayList<>(
+                        core.topics().entriesForCreating(RaisedRetentions.atLeast(topic, millis)));
+        entries.add(
+                ChainTable.entry(
+                        Chain.empty(
+                                lost.topic(), archive.prefix + lost.topic() + '/' + id, millis)));
+        return entries;
     }
 
     /** The topic, if neither it nor a chain says how long its messages are kept. */

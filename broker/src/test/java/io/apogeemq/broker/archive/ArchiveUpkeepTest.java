@@ -109,22 +109,22 @@ class ArchiveUpkeepTest {
     @Test
     void aTopicGetsTheRetentionOfItsForeignObjectsUntilThatIsRemoved() {
         broker.close();
-        broker = new ArchivingBroker(directory.resolve("new"), archive, "archiveDeleteDelay=0");
+        broker = new ArchivingBroker(directory.resolve("new"), archive, "archiveMaxDelay=1h");
         broker.create("T", 1, "");
         broker.send("T", 0, 1, 10);
         broker.fixture.restart();
         until(() -> !broker.status().topics().isEmpty());
-        String own = broker.awaitArchived("T").folder();
+        String own = broker.status("T").folder();
 
         broker.changeAttributes("T", "-retention");
-        broker.fixture.skip(Duration.ofDays(4));
-        until(() -> broker.files().stream().noneMatch(it -> it.startsWith(own)));
         broker.fixture.restart();
+        broker.set("archiveMaxDelay=0");
         broker.create("U", 1, "+retention=10d");
         broker.send("U", 0, 1, 10);
         broker.awaitArchived("U");
 
         assertEquals(own, broker.status("T").folder());
+        assertEquals(0, broker.status("T").objects() + broker.status("T").waitingMessages());
     }
 
     @Test
