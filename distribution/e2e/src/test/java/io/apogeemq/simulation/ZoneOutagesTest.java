@@ -7,18 +7,14 @@ import io.apogeemq.simulation.ZoneScenario.Move;
 import io.apogeemq.simulation.ZoneScenario.Outage;
 import io.apogeemq.store.crash.ManySeeds;
 import io.apogeemq.store.crash.SeedRuns;
-import java.util.List;
-import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A cluster in three zones outlasts each of them. {@code -Dcrash.outages} sets the number of seeds, and {@code -Dcrash.seed} replays one. */
 class ZoneOutagesTest {
     private static final Long REPLAYED = Long.getLong("crash.seed");
 
     private static void play(long seed, Outage outage) {
-        Watch.play(REPLAYED == null ? seed : REPLAYED, outage, REPLAYED != null);
+        ZoneScenario.play(REPLAYED == null ? seed : REPLAYED, outage, REPLAYED != null);
     }
 
     @Test
@@ -51,174 +47,10 @@ class ZoneOutagesTest {
     @ManySeeds
     void allSetsOutlastAnyZone() {
         if (REPLAYED == null) {
-            SeedRuns.playEach("outages", Fault.values().length, seed -> Watch.play(seed, false));
+            SeedRuns.playEach(
+                    "outages", Fault.values().length, seed -> ZoneScenario.play(seed, false));
         } else {
-            Watch.play(REPLAYED, true);
-        }
-    }
-
-    /** As {@link ZoneScenario}, but a doubtful p99 gets more samples. */
-    private static final class Watch {
-        private static final Logger log = LoggerFactory.getLogger(ZoneOutagesTest.class);
-        private static final int WATCHED_SECONDS = 5;
-        private static final int MAX_P99_MILLIS = 100;
-
-        /**
-         * Even a sound link holds up a packet for up to 100 ms now and then. If a set has one slave left, that meets a send of each
-         * producer. Those three are below 1 % only after so much more time.
-         */
-        private static final int MORE_SECONDS = 7;
-
-        private final NodeScenario nodes;
-        private final Timeline time;
-        private final NodeCluster cluster;
-        private final Outage outage;
-
-        private Watch(NodeScenario nodes, Outage outage) {
-            this.nodes = nodes;
-            this.time = nodes.time;
-            this.cluster = nodes.cluster;
-            this.outage = outage;
-        }
-
-        static void play(long seed, boolean isPrinted) {
-            play(seed, Outage.of(seed), isPrinted);
-        }
-
-        static void play(long seed, Outage outage, boolean isPrinted) {
-            Timeline time = new Timeline(seed);
-            var shape =
-                    new NodeScenario.Shape(
-                            outage.nodes(), outage.nodes(), time.oneIn(3), false, true);
-            NodeScenario.play(time, shape, isPrinted, it -> new Watch(it, outage).judge());
-        }
-
-        private void judge() {
-            cluster.controllers.startHeartbeats();
-            cluster.network.probeSilentPeers();
-            nodes.pass(5);
-            List<String> sets = cluster.sets();
-            var sends = new TimedSends(cluster, nodes.ledger);
-            sends.start();
-            nodes.pass(1);
-            beginMove();
-
-            strike();
-            nodes.pass(SickScenario.RECOVERY_SECONDS);
-            long from = time.now();
-            nodes.pass(WATCHED_SECONDS);
-            if (sets.stream().anyMatch(it -> sends.p99Millis(it, from) >= MAX_P99_MILLIS)) {
-                nodes.pass(MORE_SECONDS);
-            }
-            for (String set : sets) {
-                long p99 = sends.p99Millis(set, from);
-                time.check(
-                        p99 < MAX_P99_MILLIS,
-                        () ->
-                                "%s: %s has a p99 of %d ms in %s: %s"
-                                        .formatted(
-                                                ZoneScenario.STOPPED,
-                                                set,
-                                                p99,
-                                                outage,
-                                                cluster.controllers.group(set)));
-            }
-            requireClientsInOtherZones();
-            sends.stop();
-            var unreadable = nodes.ledger.unreadableAt(hosts(false).get(0));
-            time.check(
-                    unreadable.isEmpty(),
-                    () -> NodeScenario.HIDDEN + " in " + outage + ": " + unreadable);
-
-            log.info("the zone returns");
-            cluster.network.mendAll();
-            cluster.hosts.forEach(it -> it.pace().mend());
-            nodes.awaitPlan();
-        }
-
-        /** In three of five seeds it returns when a set has four members in sync, and otherwise at any step. */
-        private void beginMove() {
-            if (outage.move() == Move.NONE) {
-                return;
-            }
-            int first = 1 + NodeCluster.ZONES.indexOf(outage.zone());
-            Terminal command =
-                    outage.move() == Move.ADD
-                            ? nodes.machines.add(9 + first)
-                            : nodes.machines.remove(hosts(true).size() > 1 ? first : 1);
-            time.check(command.hasSucceeded(), command::output);
-            cluster.hosts.forEach(NodeHost::start);
-            if (time.seed() % 5 > 2) {
-                time.sleep(cluster.dice.random().nextLong(10 * Timeline.SECOND));
-                return;
-            }
-            long end = time.now() + 60 * Timeline.SECOND;
-            while (!cluster.newest().isDone()
-                    && cluster.sets().stream()
-                            .allMatch(it -> cluster.controllers.group(it).inSync().size() < 4)) {
-                time.check(time.now() < end, () -> "nothing moves in " + outage);
-                time.sleep(Timeline.SECOND / 20);
-            }
-        }
-
-        private void strike() {
-            List<NodeHost> struck = hosts(true);
-            log.info("striking {} with {} plan={}", struck, outage, cluster.newest());
-            cluster.noteFault();
-            long slow = cluster.dice.random().nextLong(150, 600) * Timeline.MILLISECOND;
-            switch (outage.fault()) {
-                case KILL -> struck.forEach(NodeHost::kill);
-                case POWER_CUT -> struck.forEach(NodeHost::cutPower);
-                case CUT_OFF ->
-                        onBorder(
-                                (from, to) -> cluster.network.cut(from, to, SickScenario.FOR_GOOD));
-                case SLOW_LINKS ->
-                        onBorder(
-                                (from, to) ->
-                                        cluster.network.degrade(
-                                                from, to, new Network.Quality(slow / 2, 0, 0)));
-                case SLOW_DISKS -> struck.forEach(it -> it.pace().slowDown(slow, false));
-                case HUNG_DISKS ->
-                        struck.forEach(it -> it.pace().slowDown(SickScenario.FOR_GOOD, false));
-                case FREEZE -> struck.forEach(it -> it.freeze(30 * Timeline.SECOND));
-            }
-        }
-
-        /** The links within the zone, and those to the clients, stay sound. */
-        private void onBorder(BiConsumer<String, String> fault) {
-            for (NodeHost inside : hosts(true)) {
-                for (NodeHost outside : hosts(false)) {
-                    fault.accept(inside.name(), outside.name());
-                    fault.accept(outside.name(), inside.name());
-                }
-            }
-        }
-
-        private void requireClientsInOtherZones() {
-            for (NodeHost host : hosts(false)) {
-                time.check(
-                        host.peers().health().isEmpty(),
-                        () ->
-                                "%s is not ready in %s: %s"
-                                        .formatted(host, outage, host.peers().health()));
-            }
-            if (outage.fault() == Fault.CUT_OFF && outage.move() == Move.NONE) {
-                for (NodeHost host : hosts(true)) {
-                    time.check(
-                            host.peers().health().isPresent(),
-                            () -> host + " keeps its clients in " + outage);
-                }
-            }
-        }
-
-        private List<NodeHost> hosts(boolean inZone) {
-            return cluster.hosts.stream()
-                    .filter(
-                            it ->
-                                    !it.hasEnded()
-                                            && cluster.zoneOf(it.name()).equals(outage.zone())
-                                                    == inZone)
-                    .toList();
+            ZoneScenario.play(REPLAYED, true);
         }
     }
 }

@@ -11,6 +11,13 @@ final class ZoneScenario {
 
     private static final Logger log = LoggerFactory.getLogger(ZoneScenario.class);
     private static final int WATCHED_SECONDS = 5;
+    private static final int MAX_P99_MILLIS = 100;
+
+    /**
+     * Even a sound link holds up a packet for up to 100 ms now and then. If a set has one slave left, that meets a send of each
+     * producer. Those three are below 1 % only after so much more time.
+     */
+    private static final int MORE_SECONDS = 7;
 
     enum Fault {
         KILL,
@@ -76,10 +83,13 @@ final class ZoneScenario {
         nodes.pass(SickScenario.RECOVERY_SECONDS);
         long from = time.now();
         nodes.pass(WATCHED_SECONDS);
+        if (sets.stream().anyMatch(it -> sends.p99Millis(it, from) >= MAX_P99_MILLIS)) {
+            nodes.pass(MORE_SECONDS);
+        }
         for (String set : sets) {
             long p99 = sends.p99Millis(set, from);
             time.check(
-                    p99 < 100,
+                    p99 < MAX_P99_MILLIS,
                     () ->
                             "%s: %s has a p99 of %d ms in %s: %s"
                                     .formatted(
