@@ -17,6 +17,7 @@ import io.apogeemq.remoting.protocol.inspect.NodeState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -77,7 +78,7 @@ public final class PlanClient {
         return record(ClusterPlan.nameServerOf(node), 0, plan);
     }
 
-    /** Waits for all, and returns the answers by node. */
+    /** Waits for all, and returns the answers by node, in the same order in every JVM. */
     Map<String, NodeState> states(List<String> nodes) {
         Map<String, NodeState> states = new ConcurrentHashMap<>();
         clock.awaitEnd(
@@ -86,7 +87,7 @@ public final class PlanClient {
                                 .map(node -> stateOf(node).thenAccept(it -> states.put(node, it)))
                                 .toArray(CompletableFuture<?>[]::new)),
                 TIMEOUT);
-        return Map.copyOf(states);
+        return new TreeMap<>(states);
     }
 
     CompletableFuture<NodeState> stateOf(String node) {
