@@ -10,7 +10,7 @@ if "%~2"=="--version" goto version
 
 set "JVM_OPTIONS=-Xss512k -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false"
 rem Repeated crashes must not fill the disk.
-set "JVM_OPTIONS=%JVM_OPTIONS% -XX:-CreateCoredumpOnCrash -XX:ErrorFile=hs_err_%1.log"
+set "JVM_OPTIONS=%JVM_OPTIONS% -XX:-CreateCoredumpOnCrash -XX:-DumpReplayDataOnError -XX:ErrorFile=hs_err_%1.log"
 if not defined JAVA_HOME goto fromPath
 set "JAVA_HOME=%JAVA_HOME:"=%"
 if not exist "%JAVA_HOME%\bin\java.exe" goto noJava

@@ -110,7 +110,8 @@ run_java() {
         $(limit_options "$(java_feature)") \
         $(unless_given "-XX:MaxDirectMemorySize=$direct" -Xss512k -XX:ReservedCodeCacheSize=48m -XX:-UsePerfData \
             -XX:MetaspaceSize=96m -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false \
-            -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError -XX:-CreateCoredumpOnCrash) $initial_heap \
+            -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError -XX:-CreateCoredumpOnCrash \
+            -XX:-DumpReplayDataOnError) $initial_heap \
         ${JAVA_OPT:-} \
         "-Dapogeemq.home=$APOGEE_HOME" "-Dapogeemq.program=$program" \
         ${JAVA_OPT_EXT:-} $(collector_options "$collector") "$@"

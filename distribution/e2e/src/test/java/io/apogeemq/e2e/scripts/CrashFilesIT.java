@@ -82,8 +82,7 @@ class CrashFilesIT {
                 run_java %s 16m 16m io.apogeemq.admin.MqAdmin
                 """
                         .formatted(percentUsed, program);
-        // Otherwise a compiler thread may be the one that dies, which also writes a replay file.
-        String dies = "-Xint -Xshare:off -XX:MaxMetaspaceSize=5m -XX:+CrashOnOutOfMemoryError";
+        String dies = "-Xshare:off -XX:MaxMetaspaceSize=5m -XX:+CrashOnOutOfMemoryError";
         runs++;
         try (OsProcess java =
                 OsProcess.start(
