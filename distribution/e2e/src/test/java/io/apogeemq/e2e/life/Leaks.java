@@ -41,8 +41,6 @@ final class Leaks {
                             "\\.(EntryWindow|EntryBuffer)$",
                             // The paths of queue files have a fixed number of slots.
                             "QueueFiles\\$Named$",
-                            // Each connection and each member keeps the proof of its user.
-                            "access\\.(Sender|Secret)$",
                             // Each connection has small caches.
                             "\\.(HostAddress|HeaderLayout|KnownValues|FieldTable)$"));
 
