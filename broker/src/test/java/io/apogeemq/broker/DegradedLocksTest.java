@@ -19,12 +19,14 @@ import io.apogeemq.store.StoreFixture;
 import io.apogeemq.store.append.HostAddress;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,6 +87,36 @@ class DegradedLocksTest {
             BrokerFixture.get(store.dispatched().reach(store.offsets().max()));
             new LockJournal(ofSuccessor, store, host, policy).start(Runnable::run);
             assertEquals(List.of(), ofSuccessor.lock("G", "second", QUEUES, Account.UNLIMITED));
+        }
+    }
+
+    /** Apache's client does not repeat it. */
+    @Test
+    void anUnlockThatComesBeforeTheLocksAreRestoredTakesEffect() {
+        var confirmed = new OffsetWatermark("confirmed", 1 << 20);
+        var policy =
+                new AckPolicy(
+                        false,
+                        Duration.ofSeconds(1),
+                        confirmed,
+                        new Members(true, false),
+                        timer,
+                        Clock.SYSTEM);
+        HostAddress host = HostAddress.of(new byte[4], 1);
+        var first = new LockBatchRequestBody("G", "first", QUEUES, false);
+        try (MessageStore store = StoreFixture.open(StoreFixture.config(directory))) {
+            new LockJournal(new QueueLocks(Clock.SYSTEM), store, host, policy)
+                    .locked(first, new CodeReply(code -> {}), AckPolicy.Answers.PLAIN::safe);
+            BrokerFixture.get(store.dispatched().reach(store.offsets().max()));
+            var locks = new QueueLocks(Clock.SYSTEM);
+            var successor = new LockJournal(locks, store, host, policy);
+            var restoring = new CompletableFuture<Runnable>();
+            successor.start(restoring::complete);
+
+            successor.unlock(locks, first);
+            BrokerFixture.get(restoring).run();
+
+            assertEquals(QUEUES, locks.lock("G", "second", QUEUES, Account.UNLIMITED));
         }
     }
 

@@ -29,5 +29,9 @@ public interface LockKeeper {
         reply.send(answer.get());
     }
 
-    default void unlocked(LockBatchRequestBody given) {}
+    /** @throws RequestRefused if the locks stay */
+    default void unlock(QueueLocks locks, LockBatchRequestBody given) {
+        requireReady();
+        locks.unlock(given.consumerGroup(), given.clientId(), given.mqSet());
+    }
 }

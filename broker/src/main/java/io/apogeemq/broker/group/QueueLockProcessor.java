@@ -103,10 +103,7 @@ public final class QueueLockProcessor {
 
     /** Handles UNLOCK_BATCH_MQ. */
     public void unlock(RemotingCommand request, Reply reply) {
-        keeper.requireReady();
-        LockBatchRequestBody given = read(request);
-        locks.unlock(given.consumerGroup(), given.clientId(), given.mqSet());
-        keeper.unlocked(given);
+        keeper.unlock(locks, read(request));
         reply.succeed();
     }
 }

@@ -20,6 +20,7 @@ import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.HostAddress;
 import io.apogeemq.store.read.TimeBoundary;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -41,6 +42,7 @@ public final class LockJournal implements LockKeeper {
 
     private static final String TOPIC = TopicName.QUEUE_LOCKS;
     private static final int QUEUES_PER_RECORD = 64;
+    private static final int MAX_EARLY_QUEUES = 10_000;
     private static final String RELEASED = "RELEASED";
     private static final byte[] OF_GRANT = {};
     private static final byte[] OF_RELEASE =
@@ -50,7 +52,9 @@ public final class LockJournal implements LockKeeper {
     private final MessageStore store;
     private final HostAddress host;
     private final AckPolicy ackPolicy;
-    private volatile boolean isRestored;
+    private final List<LockBatchRequestBody> earlyUnlocks = new ArrayList<>(); // guarded by this
+    private int earlyQueues; // guarded by this
+    private volatile boolean isRestored; // written under this
 
     /** @param host this broker */
     public LockJournal(
@@ -81,6 +85,13 @@ public final class LockJournal implements LockKeeper {
                     "queue locks can't be restored, two orderly consumers may share a queue for 30 s",
                     e);
         }
+        finishRestoring();
+    }
+
+    /** No lock is granted before these unlocks, so none of them frees a newer one. */
+    private synchronized void finishRestoring() {
+        earlyUnlocks.forEach(it -> locks.unlock(it.consumerGroup(), it.clientId(), it.mqSet()));
+        earlyUnlocks.clear();
         isRestored = true;
     }
 
@@ -141,9 +152,23 @@ public final class LockJournal implements LockKeeper {
                 });
     }
 
+    /** Apache's client never repeats an unlock, so one that comes before the locks are restored is kept until then. */
     @Override
-    public void unlocked(LockBatchRequestBody given) {
+    public void unlock(QueueLocks held, LockBatchRequestBody given) {
+        if (isRestored || !keepEarly(given)) {
+            LockKeeper.super.unlock(held, given);
+        }
         append(given, OF_RELEASE);
+    }
+
+    private synchronized boolean keepEarly(LockBatchRequestBody given) {
+        int queues = earlyQueues + Math.max(1, given.mqSet().size());
+        if (isRestored || queues > MAX_EARLY_QUEUES) {
+            return false;
+        }
+        earlyQueues = queues;
+        earlyUnlocks.add(given);
+        return true;
     }
 
     /** A record that the store refuses is left out: a full disk must not stop consumers. */
