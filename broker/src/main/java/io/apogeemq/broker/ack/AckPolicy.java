@@ -163,6 +163,11 @@ public final class AckPolicy {
         }
     }
 
+    /** See {@link Replicas#hasSuccessors}. */
+    public boolean hasSuccessors() {
+        return replicas.hasSuccessors();
+    }
+
     /** Whether {@link #requireReplicas} would throw. */
     public boolean lacksReplicas() {
         return replicas.shortage().isPresent();

@@ -16,6 +16,11 @@ public interface Replicas {
     /** Whether as many replicas as configured have the log up to this offset. */
     boolean have(long endOffset);
 
+    /** Whether another broker can be elected, and would have all that is confirmed. */
+    default boolean hasSuccessors() {
+        return false;
+    }
+
     /** Whether another broker may have been elected without the log up to this offset. */
     default boolean mayDiscard(long endOffset) {
         return false;

@@ -52,8 +52,8 @@ final class ChannelQueue implements OpenLeases, CommittedOffsets, PopQueue.Home 
         }
     }
 
-    /** Puts what has changed into the next record. */
-    void describe() {
+    @Override
+    public void describe() {
         synchronized (queue.ledger()) {
             queue.ledger().takeChange().ifPresent(row -> group.describe(cursor, this, row.bytes()));
         }

@@ -54,7 +54,7 @@ final class ChannelReader implements QueueChoice {
                         true,
                         lite.attemptId(),
                         lite.hold());
-        pops.start(header, new ChannelReader(groups, lite), reply);
+        pops.start(header, new ChannelReader(groups, lite), request, reply);
     }
 
     @Override

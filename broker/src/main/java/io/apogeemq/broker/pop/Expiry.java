@@ -58,23 +58,22 @@ final class Expiry {
     }
 
     private boolean renews(int index) {
-        boolean isHeld = renew(leases, index, now);
-        hasChanged |= isHeld;
-        return isHeld;
+        Grant grant = leases.grant(index);
+        long more = isHeld(leases, index, now) ? grant.holder().renew(grant.invisibleMillis()) : 0;
+        if (more > 0) {
+            leases.setDeadline(index, now + more);
+            hasChanged = true;
+        }
+        return more > 0;
     }
 
-    /** Gives a lease its whole time again; false if it is not held. */
-    static boolean renew(Leases leases, int index, long now) {
+    /** Whether a lease lasts for as long as its gateway is heard. */
+    static boolean isHeld(Leases leases, int index, long now) {
         Grant grant = leases.grant(index);
-        boolean isHeld =
-                leases.state(index) == State.OUT
-                        && grant.holder() != null
-                        && grant.holder().isOpen()
-                        && now - grant.popTime() < MAX_HOLD_MILLIS;
-        if (isHeld) {
-            leases.setDeadline(index, now + grant.deadline() - grant.popTime());
-        }
-        return isHeld;
+        return leases.state(index) == State.OUT
+                && grant.holder() != null
+                && grant.holder().connection().isOpen()
+                && now - grant.popTime() < MAX_HOLD_MILLIS;
     }
 
     /** Of orderly messages only the first can become a dead letter: the others may not have had their turn. */

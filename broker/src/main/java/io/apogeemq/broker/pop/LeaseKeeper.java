@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Does for leases what takes time: ends those that are over, shelves those that wait, records them once a second, and records those of
- * orderly pops before they are answered.
+ * ordered pops and receipts before these are answered.
  *
  * <p>Threads: owns {@code pop}, which begins with the first pop and may wait for the disk.
  */
@@ -199,6 +199,7 @@ final class LeaseKeeper implements AutoCloseable {
                             .filter(it -> !it.isChannel())
                             .distinct()
                             .toList();
+            asked.forEach(it -> it.queues().forEach(PopQueue::describe));
             boolean hasChannels = asked.stream().anyMatch(it -> it.queues().get(0).isChannel());
             // The next master ends the leases of a group that it does not know.
             queues.forEach(it -> groups.saveIfNew(it.owner().group()));

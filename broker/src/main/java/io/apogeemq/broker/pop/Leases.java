@@ -61,7 +61,7 @@ final class Leases {
             long deadline,
             Order order,
             String attemptId,
-            Connection holder,
+            GatewayLink holder,
             Prefetcher prefetcher,
             String keyHolder) {
         /** Of messages that no pop has got yet. */
@@ -73,6 +73,14 @@ final class Leases {
 
         boolean isOrderly() {
             return order == Order.QUEUE;
+        }
+
+        long invisibleMillis() {
+            return deadline - popTime;
+        }
+
+        boolean isHeldFor(Connection connection) {
+            return holder != null && holder.connection().equals(connection);
         }
 
         boolean dropsExpired() {

@@ -46,7 +46,9 @@ final class NotificationProcessor {
     private void letMove(String group, Connection consumer) {
         parts.popped().longPolls().connectionClosed(consumer);
         long now = parts.clock().millis();
-        receiptsOfGroup.apply(group).forEach(it -> it.renewHeld(consumer::equals, now));
+        receiptsOfGroup
+                .apply(group)
+                .forEach(it -> it.renewHeld(grant -> grant.isHeldFor(consumer), now));
     }
 
     void pollingInfo(RemotingCommand request, Reply reply) {

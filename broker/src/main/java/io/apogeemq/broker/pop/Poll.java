@@ -7,6 +7,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.server.Reply;
+import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.read.EntryFilter;
@@ -159,8 +160,12 @@ abstract class Poll implements Waiter {
         if (isHeld) {
             return !isAtLimit && parts.gate.holdOrNull(ask) == null;
         }
-        return choice.hasNews(ask, popped, queueCount, parts.store)
-                || parts.popped.findOrNull(ask.group(), ask.topic()) != popped;
+        return hasNews() || parts.popped.findOrNull(ask.group(), ask.topic()) != popped;
+    }
+
+    /** Whether a look may find something. */
+    final boolean hasNews() {
+        return choice.hasNews(ask, popped, queueCount, parts.store);
     }
 
     @Override
@@ -187,6 +192,19 @@ abstract class Poll implements Waiter {
         reply.fail(
                 ResponseCode.POLLING_TIMEOUT,
                 "the connection closes"); // also completes the request if it is not sent
+        passOn();
+    }
+
+    /** Ends the waits of a consumer that has left its group. What they took would reach nobody. On its io thread. */
+    static void dismissAll(LongPollTable table, String group, Connection consumer) {
+        for (Waiter waiter :
+                table.take(consumer, it -> it instanceof Poll && it.group().equals(group))) {
+            ((Poll) waiter).dismiss("the consumer has left its group");
+        }
+    }
+
+    final void dismiss(String why) {
+        answerNothing(why, false);
         passOn();
     }
 

@@ -110,7 +110,8 @@ public final class PopFeature {
             Redelivery redelivery,
             PopProcessor pops,
             NotificationProcessor notifications,
-            ChannelLeases channels) {}
+            ChannelLeases channels,
+            ReceiptAnswers answers) {}
 
     private final LeaseTable table;
     private final PopRetryTopics retries;
@@ -165,7 +166,11 @@ public final class PopFeature {
 
         var receipts =
                 new ReceiptProcessor(
-                        core, popped, serving.map(Serving::channels).orElse(null), broadcasts);
+                        core,
+                        popped,
+                        serving.map(Serving::channels).orElse(null),
+                        serving.map(Serving::answers).orElse(null),
+                        broadcasts);
         var setMode = new ModeProcessor(core, popped, table);
         // Leases end with their topic or group, and the committed offset stays behind them.
         core.holds(table.name(), modes.name())
@@ -264,6 +269,7 @@ public final class PopFeature {
         core.groups()
                 .onConsumerLeft(
                         (group, holder) -> {
+                            Poll.dismissAll(pulls.longPolls(), group, holder);
                             receipts.apply(group)
                                     .forEach(it -> it.giveBackHeld(holder, clock.millis()));
                             gate.left(group, holder);
@@ -271,7 +277,12 @@ public final class PopFeature {
         var parts = new Poll.Parts(host.store(), popped, gate, clock);
         var pops = new PopProcessor(core, parts, keeper, pulls.unordered());
         return new Serving(
-                gate, redelivery, pops, new NotificationProcessor(parts, receipts), channels);
+                gate,
+                redelivery,
+                pops,
+                new NotificationProcessor(parts, receipts),
+                channels,
+                new ReceiptAnswers(keeper, core.acks(), host.store()));
     }
 
     /** Leases are found by these same two names, so a receipt reaches no others. */

@@ -12,6 +12,7 @@ import io.apogeemq.broker.pull.PullChecks;
 import io.apogeemq.broker.pull.PullConfig;
 import io.apogeemq.broker.subscription.Sieves;
 import io.apogeemq.common.budget.Holding;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.group.ClientGroup;
@@ -25,6 +26,7 @@ import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.inspect.Refused;
 import io.apogeemq.remoting.protocol.pop.NotificationRequestHeader;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
@@ -85,6 +87,8 @@ final class PopGate {
     private final LongAdder atLimit = new LongAdder();
     private final Map<Connection, Map<String, Prefetcher>> prefetchers =
             new ConcurrentHashMap<>(); // by group
+    private final Map<Connection, GatewayLink> links = new ConcurrentHashMap<>();
+    private final Clock clock;
     private volatile Limits limits; // written by: admin
     private volatile QueueChoice choice; // written by: admin
 
@@ -107,7 +111,9 @@ final class PopGate {
         this.limits = Limits.of(host.live().values());
         this.choice = Ranking.of(host.live().values(), groups.configs());
         host.live().onChange(() -> choice = Ranking.of(host.live().values(), groups.configs()));
+        this.clock = host.clock();
         host.onDisconnect(prefetchers::remove);
+        host.onDisconnect(links::remove);
         host.live().onChange(() -> limits = Limits.of(host.live().values()));
     }
 
@@ -252,6 +258,24 @@ final class PopGate {
             prefetchers.remove(connection);
         }
         return found;
+    }
+
+    /** Notes the arrival of a pop. Null unless it is held, or another server makes it. Hot. */
+    GatewayLink linkOrNull(
+            PopMessageRequestHeader pop, RemotingCommand request, Connection connection) {
+        if (!pop.hold() && !request.fields().has(Forwarded.ADDRESS)) {
+            return null;
+        }
+        GatewayLink link = links.get(connection);
+        if (link == null) {
+            link = new GatewayLink(connection, clock);
+            links.put(connection, link);
+            if (!connection.isOpen()) {
+                links.remove(connection);
+            }
+        }
+        link.heard();
+        return link;
     }
 
     /** Forgets a consumer that has left its group. */

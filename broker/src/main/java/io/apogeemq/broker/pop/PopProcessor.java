@@ -26,6 +26,7 @@ import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.read.QueueRead.Later;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,9 @@ final class PopProcessor implements RequestProcessor {
 
     /** An answer ends with the message that reaches this size: the rest is better left to other consumers. */
     private static final int MAX_BYTES = 256 << 10;
+
+    /** How long a message waits for a gateway that is asked whether it is still there. */
+    private static final long TURN_MILLIS = 50;
 
     private final Poll.Parts parts;
     private final LeaseKeeper keeper;
@@ -86,10 +90,14 @@ final class PopProcessor implements RequestProcessor {
             groups.findOrCreate(header.consumerGroup(), reply);
             groups.makeOrderlyIfNew(header.consumerGroup());
         }
-        start(header, parts.gate().choice(), reply);
+        start(header, parts.gate().choice(), request, reply);
     }
 
-    void start(PopMessageRequestHeader header, QueueChoice choice, Reply reply) {
+    void start(
+            PopMessageRequestHeader header,
+            QueueChoice choice,
+            RemotingCommand request,
+            Reply reply) {
         if (header.maxMsgNums() < 1 || header.maxMsgNums() > PopMessageRequestHeader.MAX_MESSAGES) {
             throw RequestRefused.invalid(
                     "maxMsgNums '"
@@ -103,15 +111,23 @@ final class PopProcessor implements RequestProcessor {
         }
         Ask ask = parts.gate().ask(header);
         parts.gate().sieves().onPop(header, reply.connection());
-        new Pop(header, ask, choice, reply).run(false);
+        GatewayLink link = parts.gate().linkOrNull(header, request, reply.connection());
+        new Pop(header, ask, choice, link, reply).run(false);
     }
 
     private final class Pop extends Poll implements Reads.Reader {
         private final PopMessageRequestHeader header;
+        private final GatewayLink link; // null unless another server pops
 
-        Pop(PopMessageRequestHeader header, Ask ask, QueueChoice choice, Reply reply) {
+        Pop(
+                PopMessageRequestHeader header,
+                Ask ask,
+                QueueChoice choice,
+                GatewayLink link,
+                Reply reply) {
             super(PopProcessor.this.parts, ask, choice, header.pollTime(), reply);
             this.header = header;
+            this.link = link;
         }
 
         @Override
@@ -124,6 +140,10 @@ final class PopProcessor implements RequestProcessor {
             if (keeper.isResigning()) { // it has waited here, and its client will ask again
                 passOn();
                 answerNothing("this broker is handing over the lead", false);
+                return;
+            }
+            if (link != null && !mayBlock && link.isQuiet() && hasNews()) {
+                askGateway();
                 return;
             }
             long now = parts.clock().millis();
@@ -140,7 +160,7 @@ final class PopProcessor implements RequestProcessor {
                                     now + header.invisibleTime(),
                                     ask.order(),
                                     ask.attemptId(),
-                                    header.hold() ? reply().connection() : null,
+                                    header.hold() ? link : null,
                                     prefetcher,
                                     ask.isByKey() ? reply().connection().remoteText() : ""));
             GroupPace pace = parts.gate().paceOrNull(ask);
@@ -175,6 +195,9 @@ final class PopProcessor implements RequestProcessor {
                 if (prefetcher != null) {
                     prefetcher.popped(records.grant().deadline());
                 }
+                if (header.hold()) {
+                    link.hold(header.invisibleTime());
+                }
                 deliver(records, round.rest(), mayBlock);
             } else if (round.hasPassedMessages()
                     && !round.hasSkippedCold()
@@ -187,6 +210,24 @@ final class PopProcessor implements RequestProcessor {
             } else {
                 await(room == 0 ? parts.gate().atLimit(topic) : null, room == 0, mayBlock);
             }
+        }
+
+        /** The messages must not wait for a slow answer, so the next pop gets its turn meanwhile. */
+        private void askGateway() {
+            Future<?> turn =
+                    reply().connection()
+                            .ioThread()
+                            .schedule(this::passOn, TURN_MILLIS, TimeUnit.MILLISECONDS);
+            link.ask()
+                    .thenRun(
+                            () -> {
+                                turn.cancel(false);
+                                if (link.isSilent()) {
+                                    dismiss("the sender of this pop has not answered");
+                                } else {
+                                    resume(Duration.ZERO);
+                                }
+                            });
         }
 
         private void requireRightsAgain(PoppedRecords records) {

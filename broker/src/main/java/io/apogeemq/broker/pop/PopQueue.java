@@ -42,6 +42,9 @@ final class PopQueue {
 
         /** The queue has leases, or changes to record. */
         default void watch(PopQueue queue) {}
+
+        /** Puts what has changed into the next record, unless that reads the queue itself. */
+        default void describe() {}
     }
 
     private final PopTopic owner;
@@ -110,6 +113,10 @@ final class PopQueue {
 
     void watch() {
         home.watch(this);
+    }
+
+    void describe() {
+        home.describe();
     }
 
     Ledger ledger() {

@@ -14,6 +14,7 @@ import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lite.LiteReceiptHeader;
 import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
@@ -26,6 +27,7 @@ import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.MessageReads;
 import io.apogeemq.store.read.EntryFilter;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -35,7 +37,8 @@ import java.util.concurrent.Executor;
  * Handles ACK_MESSAGE (200051), BATCH_ACK_MESSAGE (200151) and CHANGE_MESSAGE_INVISIBLETIME (200053). A receipt
  * reaches only leases of the group and topic in the request, and only those of the pop that it came from.
  *
- * <p>Threads: the io thread. Hot: writes nothing. A cold-read thread takes over if a lease must be fetched from the disk.
+ * <p>Threads: the io thread. Hot: writes nothing for a group without an order. {@link ReceiptAnswers} answers the others.
+ * A cold-read thread takes over if a lease must be fetched from the disk.
  */
 final class ReceiptProcessor {
     /** Bits of one batch: each costs a lookup. */
@@ -45,6 +48,7 @@ final class ReceiptProcessor {
     private final BroadcastFeature broadcasts;
     private final LightTopics topics;
     private final ChannelLeases channels; // null on a slave, which takes no receipts
+    private final ReceiptAnswers answers; // the same
     private final MessageReads store;
     private final Clock clock;
     private final Executor coldRead;
@@ -52,7 +56,12 @@ final class ReceiptProcessor {
     private final DeliveryNotes notes;
 
     ReceiptProcessor(
-            Core core, PopTopics popped, ChannelLeases channels, BroadcastFeature broadcasts) {
+            Core core,
+            PopTopics popped,
+            ChannelLeases channels,
+            ReceiptAnswers answers,
+            BroadcastFeature broadcasts) {
+        this.answers = answers;
         this.broadcasts = broadcasts;
         this.channels = channels;
         this.popped = popped;
@@ -70,6 +79,7 @@ final class ReceiptProcessor {
                 header,
                 LiteReceiptHeader.liteTopicIn(request.fields()),
                 request.fields().longOr(FurtherAcks.ASKED, 0),
+                request.fields().booleanOr(FurtherAcks.REMEMBERED, false),
                 reply,
                 false);
     }
@@ -78,6 +88,7 @@ final class ReceiptProcessor {
             AckMessageRequestHeader header,
             String channel,
             long further,
+            boolean isRemembered,
             Reply reply,
             boolean mayBlock) {
         Receipt receipt = parse(header.extraInfo());
@@ -93,7 +104,10 @@ final class ReceiptProcessor {
                         ? Validity.STALE
                         : acknowledge(queue, header.offset(), receipt.popTime(), mayBlock);
         if (validity == Validity.SHELVED) {
-            awaitShelf(reply, mayBlock, () -> acknowledge(header, channel, further, reply, true));
+            awaitShelf(
+                    reply,
+                    mayBlock,
+                    () -> acknowledge(header, channel, further, isRemembered, reply, true));
             return;
         }
         if (validity == Validity.VALID) {
@@ -134,11 +148,24 @@ final class ReceiptProcessor {
         }
         long done = queue == null ? 0 : acknowledgeFurther(queue, receipt, further, reply);
         stats.acknowledged(header.consumerGroup(), topic, 1 + Long.bitCount(done));
-        if (done == 0) {
-            reply.succeed();
+        CommandHeader fields =
+                done == 0 ? CommandHeader.EMPTY : out -> out.put(FurtherAcks.DONE, done);
+        if (!isOrdered(queue, receipt.isOrderly())) {
+            reply.succeed(fields);
+        } else if (validity != Validity.VALID && done == 0) {
+            answers.acknowledgedAgain(reply);
+        } else if (receipt.isOrderly()
+                && answers.needsNoRecord(isRemembered, reply.connection())
+                && queue.receipts().hasOutOf(receipt.popTime())) {
+            reply.succeed(fields);
         } else {
-            reply.succeed(out -> out.put(FurtherAcks.DONE, done));
+            answers.acknowledged(List.of(queue), reply, fields);
         }
+    }
+
+    /** The receipts of a group that is ordered by key are those of a plain pop. */
+    private static boolean isOrdered(PopQueue queueOrNull, boolean isOrderly) {
+        return isOrderly || (queueOrNull != null && queueOrNull.ledger().isByKey());
     }
 
     /** Returns the bits of the leases that it has ended. */
@@ -195,7 +222,7 @@ final class ReceiptProcessor {
         for (int i = from; i < batch.size(); i++) {
             BatchAckBody.Acks acks = batch.get(i);
             String topic = TopicMark.poppedTopic(acks.consumerGroup(), acks.topic());
-            PopQueue queue = queueOrNull(acks.consumerGroup(), topic, acks.mark(), acks.queueId());
+            PopQueue queue = queueOrNull(acks);
             BitSet set = bits.get(i);
             for (int bit = set.nextSetBit(0);
                     queue != null && bit >= 0;
@@ -218,7 +245,23 @@ final class ReceiptProcessor {
             }
             stats.acknowledged(acks.consumerGroup(), topic, set.cardinality());
         }
-        reply.succeed();
+        List<PopQueue> ordered = new ArrayList<>();
+        for (BatchAckBody.Acks acks : batch) {
+            PopQueue queue = queueOrNull(acks);
+            if (queue != null && isOrdered(queue, acks.reviveQid() == Receipt.ORDERLY)) {
+                ordered.add(queue);
+            }
+        }
+        if (ordered.isEmpty()) {
+            reply.succeed();
+        } else {
+            answers.acknowledged(ordered, reply, CommandHeader.EMPTY);
+        }
+    }
+
+    private PopQueue queueOrNull(BatchAckBody.Acks acks) {
+        String topic = TopicMark.poppedTopic(acks.consumerGroup(), acks.topic());
+        return queueOrNull(acks.consumerGroup(), topic, acks.mark(), acks.queueId());
     }
 
     void change(RemotingCommand request, Reply reply) {
@@ -289,7 +332,11 @@ final class ReceiptProcessor {
         var changed =
                 new ChangeInvisibleTimeResponseHeader(
                         popTime.getAsLong(), deadline - popTime.getAsLong(), receipt.reviveQid());
-        reply.succeed(changed);
+        if (isOrdered(queue, receipt.isOrderly())) {
+            answers.changed(queue, reply, changed);
+        } else {
+            reply.succeed(changed);
+        }
     }
 
     private void note(Note.Kind kind, PopQueue queue, long offset, Reply client, long dueMillis) {

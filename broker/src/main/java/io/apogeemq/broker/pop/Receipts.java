@@ -42,6 +42,13 @@ final class Receipts {
         }
     }
 
+    /** Whether the consumer of an orderly pop has yet to decide about one of its messages. */
+    boolean hasOutOf(long popTime) {
+        synchronized (ledger) {
+            return leases.count(State.OUT) > 0 && leases.grant(leases.first()).popTime() == popTime;
+        }
+    }
+
     /** Hot. */
     Validity acknowledge(long offset, long popTime) {
         synchronized (ledger) {
@@ -98,19 +105,22 @@ final class Receipts {
         synchronized (ledger) {
             for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
                 Grant grant = leases.grant(index);
-                if (leases.state(index) == State.OUT && holder.equals(grant.holder())) {
+                if (leases.state(index) == State.OUT && grant.isHeldFor(holder)) {
                     change(leases.offset(index), grant.popTime(), now, now + 1000, true);
                 }
             }
         }
     }
 
-    /** Renews the leases of these holders early, since nobody will do that when they are due. */
-    void renewHeld(Predicate<Connection> holders, long now) {
+    /** Renews held leases early, since nobody will do that when they are due. */
+    void renewHeld(Predicate<Grant> which, long now) {
         synchronized (ledger) {
             for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
-                if (holders.test(leases.grant(index).holder())
-                        && Expiry.renew(leases, index, now)) {
+                Grant grant = leases.grant(index);
+                if (which.test(grant)
+                        && Expiry.isHeld(leases, index, now)
+                        && !grant.holder().isSilent()) {
+                    leases.setDeadline(index, now + grant.invisibleMillis());
                     ledger.noteChange();
                 }
             }

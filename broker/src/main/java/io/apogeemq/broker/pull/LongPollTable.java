@@ -9,6 +9,7 @@ import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.read.EntryFilter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -395,6 +396,17 @@ public final class LongPollTable implements ArrivalListener, AutoCloseable {
         if (ofConnection != null) {
             ofConnection.forEach(this::abandon);
         }
+    }
+
+    /** Ends some waits of a connection, which the caller must answer. Call on its io thread. */
+    public List<Waiter> take(Connection connection, Predicate<Waiter> which) {
+        List<Waiter> taken = new ArrayList<>();
+        for (ParkedPull parked : List.copyOf(byConnection.getOrDefault(connection, Set.of()))) {
+            if (which.test(parked.waiter()) && leave(parked)) {
+                taken.add(parked.waiter());
+            }
+        }
+        return taken;
     }
 
     public void onDeleted(String topic) {

@@ -533,6 +533,11 @@ final class InSyncSet implements Replicas, Slaves {
         return config.isSynchronous() && (leadership.isElected() || hasMembers());
     }
 
+    @Override
+    public boolean hasSuccessors() {
+        return config.isSynchronous() && leadership.isElected() && hasMembers();
+    }
+
     private boolean hasMembers() {
         return leadership.isElected() ? !granted.isEmpty() : inSync > 0;
     }

@@ -143,6 +143,11 @@ public final class ChannelConnection extends ChannelInboundHandlerAdapter implem
         return false;
     }
 
+    @Override
+    public boolean isInProcess() {
+        return channel instanceof InProcessChannel;
+    }
+
     /** What the peer has {@linkplain #showInProcess shown}. No bytes can set it. Call on the io thread. */
     public Credentials shownInProcess() {
         return channel instanceof InProcessChannel inProcess

@@ -46,6 +46,11 @@ public interface Connection {
         return false;
     }
 
+    /** Whether the peer is in this process, and so ends with it. */
+    default boolean isInProcess() {
+        return false;
+    }
+
     /** False once the connection is closing or closed. */
     boolean isOpen();
 
