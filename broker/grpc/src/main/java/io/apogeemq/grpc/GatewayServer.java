@@ -19,6 +19,7 @@ import io.apogeemq.grpc.cluster.BrokerConnections;
 import io.apogeemq.grpc.cluster.BrokerTrust;
 import io.apogeemq.grpc.cluster.Cluster;
 import io.apogeemq.grpc.cluster.GatewayReports;
+import io.apogeemq.grpc.cluster.MasterWatch;
 import io.apogeemq.grpc.cluster.NameServers;
 import io.apogeemq.grpc.cluster.Routes;
 import io.apogeemq.grpc.group.LiteSubscriptions;
@@ -78,6 +79,7 @@ final class GatewayServer {
     private final BrokerTrust trust;
     private final RequestDispatcher lookups;
     private final Peers peers;
+    private final MasterWatch masters;
     private final Server server;
     private final Future<?> sweeps;
     private final Optional<GatewayReports> reports; // a broker speaks for its own gateway
@@ -118,6 +120,13 @@ final class GatewayServer {
                         loops.budget(),
                         loops.watch().refusals(),
                         config.maxMessageBytes());
+        this.masters =
+                new MasterWatch(
+                        nameServers,
+                        routes,
+                        loops.group(),
+                        () -> peers.count() > 0,
+                        peers::disconnect);
         this.server = start(rpcs(config.maxMessageBytes()));
         this.reports =
                 home.isPresent()
@@ -235,6 +244,7 @@ final class GatewayServer {
 
     private void serve(Channel channel) {
         peers.add(channel);
+        masters.wake();
         loops.tls().addTo(channel, TlsServer.Protocol.H2);
         if (!channel.isRegistered()) {
             loops.balancers().skipHeader(channel);

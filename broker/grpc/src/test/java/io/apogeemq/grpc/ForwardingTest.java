@@ -8,6 +8,7 @@ import apache.rocketmq.v2.AckMessageRequest;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Message;
 import apache.rocketmq.v2.MessagingServiceGrpc;
+import apache.rocketmq.v2.QueryAssignmentRequest;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.Status;
@@ -15,6 +16,7 @@ import apache.rocketmq.v2.SystemProperties;
 import com.google.protobuf.ByteString;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.grpc.status.Refusal;
@@ -26,6 +28,8 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.Forwarded;
+import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
+import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.pop.FurtherAcks;
 import io.apogeemq.remoting.protocol.route.BrokerData;
 import io.apogeemq.remoting.protocol.route.QueueData;
@@ -68,6 +72,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Live
 class ForwardingTest {
     private static final Duration LONG = Duration.ofSeconds(90);
+    private static final ServerConfig ANY_PORT =
+            new ServerConfig("127.0.0.1", List.of(0), 100, ConnectionOptions.DEFAULT);
 
     // Ports that are ours, and on which nothing listens.
     private final Socket dead = new Socket();
@@ -80,6 +86,7 @@ class ForwardingTest {
     private final List<Long> further = new CopyOnWriteArrayList<>();
     private final AtomicInteger routeQuestions = new AtomicInteger();
     private volatile String master;
+    private volatile boolean isSecondSetElecting;
     private RemotingServer server;
     private Gateway gateway;
     private ManagedChannel channel;
@@ -96,16 +103,26 @@ class ForwardingTest {
                                         null,
                                         null,
                                         TopicConfigJson.toJson(TopicConfig.named("T"))));
+        var orderly = SubscriptionGroupConfig.builder("G").consumeMessageOrderly(true).build();
         ProcessorTable requests =
                 ProcessorTable.builder()
                         .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, (request, reply) -> route(reply))
+                        .on(
+                                RequestCode.GET_BROKER_CLUSTER_INFO,
+                                (request, reply) ->
+                                        reply.succeedWith(
+                                                new ClusterInfo(Map.of("a", firstSet()), Map.of())))
                         .on(RequestCode.GET_TOPIC_CONFIG, settings)
+                        .on(
+                                RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG,
+                                (request, reply) ->
+                                        reply.succeed(
+                                                CommandHeader.EMPTY,
+                                                SubscriptionGroupConfigJson.toJson(orderly)))
                         .on(RequestCode.SEND_MESSAGE_V2, this::play)
                         .on(RequestCode.ACK_MESSAGE, this::play)
                         .build();
-        var config = new ServerConfig("127.0.0.1", List.of(0), 100, ConnectionOptions.DEFAULT);
-
-        server = new RemotingServer(config, loops, requests, ConnectionListener.NONE);
+        server = new RemotingServer(ANY_PORT, loops, requests, ConnectionListener.NONE);
         server.start();
         master = address();
         startGateway(address(), Credentials.NONE);
@@ -204,12 +221,64 @@ class ForwardingTest {
     @Test
     void anAcknowledgementIsRepeated() {
         script.add(reply -> reply.connection().close());
+        assertEquals(Code.OK, acknowledge("0 0 0 0 0 a 0 0 0"));
+        assertEquals(2, senders.size());
+    }
+
+    /** It has lost power, so it closes no connection. */
+    @Test
+    void aRequestLeavesAMasterThatHasBeenReplaced() {
+        var reached = new CompletableFuture<Reply>();
+        ProcessorTable silent =
+                ProcessorTable.builder()
+                        .on(RequestCode.ACK_MESSAGE, (request, reply) -> reached.complete(reply))
+                        .build();
+        try (var former = new RemotingServer(ANY_PORT, loops, silent, ConnectionListener.NONE)) {
+            former.start();
+            master = "127.0.0.1:" + former.port();
+            reached.thenRun(() -> master = address());
+
+            assertEquals(Code.OK, acknowledge("0 0 0 0 0 a 0 0 0"));
+            assertTrue(reached.isDone());
+        }
+    }
+
+    /** So a new master learns of those that the former one had not recorded. */
+    @Test
+    void anOrderlyAcknowledgementNamesTheEarlierOnesOfItsPop() {
+        for (String handle :
+                List.of(
+                        "7 1 0 999 0 a 0 7 0",
+                        "7 1 0 999 0 a 0 9 0",
+                        "7 1 0 999 0 a 0 8 0",
+                        "10 2 0 999 0 a 0 11 0")) {
+            assertEquals(Code.OK, acknowledge(handle));
+        }
+
+        assertEquals(List.of(0L, 0b001L, 0b101L, 0L), further);
+    }
+
+    @Test
+    void anOrderlyGroupKeepsItsAssignmentDuringAnElection() {
+        isSecondSetElecting = true;
+        var request = QueryAssignmentRequest.newBuilder().setGroup(named("G")).setTopic(named("T"));
+        request.getEndpointsBuilder()
+                .addAddressesBuilder()
+                .setHost("127.0.0.1")
+                .setPort(gateway.port());
+
+        assertEquals(
+                List.of("a", "b"),
+                stub().queryAssignment(request.build()).getAssignmentsList().stream()
+                        .map(it -> it.getMessageQueue().getBroker().getName())
+                        .toList());
+    }
+
+    private Code acknowledge(String handle) {
         AckMessageRequest.Builder request =
                 AckMessageRequest.newBuilder().setGroup(named("G")).setTopic(named("T"));
-        request.addEntriesBuilder().setReceiptHandle("0 0 0 0 0 a 0 0 0");
-
-        assertEquals(Code.OK, stub().ackMessage(request.build()).getStatus().getCode());
-        assertEquals(2, senders.size());
+        request.addEntriesBuilder().setReceiptHandle(handle);
+        return stub().ackMessage(request.build()).getStatus().getCode();
     }
 
     @Test
@@ -302,15 +371,27 @@ class ForwardingTest {
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, CommandHeader.EMPTY));
     }
 
+    private BrokerData firstSet() {
+        return BrokerData.of("C", "a", new TreeMap<>(Map.of(0L, master, 1L, address())));
+    }
+
     private void route(Reply reply) {
+        BrokerData electing = BrokerData.of("C", "b", new TreeMap<>(Map.of(1L, addressOf(dead))));
+        List<BrokerData> sets =
+                isSecondSetElecting ? List.of(firstSet(), electing) : List.of(firstSet());
         var route =
                 TopicRouteData.of(
-                        List.of(new QueueData("a", 1, 1, QueuePermission.READ_WRITE, 0)),
-                        List.of(
-                                BrokerData.of(
-                                        "C",
-                                        "a",
-                                        new TreeMap<>(Map.of(0L, master, 1L, address())))));
+                        sets.stream()
+                                .map(
+                                        it ->
+                                                new QueueData(
+                                                        it.brokerName(),
+                                                        1,
+                                                        1,
+                                                        QueuePermission.READ_WRITE,
+                                                        0))
+                                .toList(),
+                        sets);
         routeQuestions.incrementAndGet();
         reply.send(RemotingCommand.response(ResponseCode.SUCCESS, null, null, route.toJson()));
     }

@@ -49,6 +49,7 @@ public final class Client {
     private final LiteTopics liteTopics;
     private final Watches watches;
     private final LastAnswers lastAnswers;
+    private final OrderlyAcks orderlyAcks;
     private final Recent<TopicConfig> topics = new Recent<>(this);
     private final Recent<SubscriptionGroupConfig> groups = new Recent<>(this);
     private final Starts starts = new Starts(this);
@@ -78,6 +79,7 @@ public final class Client {
         this.liteTopics = new LiteTopics(charge);
         this.watches = new Watches(charge);
         this.lastAnswers = new LastAnswers(charge);
+        this.orderlyAcks = new OrderlyAcks(charge);
         this.brokers = connector.connect(this, peer.ioThread());
     }
 
@@ -175,6 +177,10 @@ public final class Client {
 
     public LastAnswers lastAnswers() {
         return lastAnswers;
+    }
+
+    public OrderlyAcks orderlyAcks() {
+        return orderlyAcks;
     }
 
     /** How long its receives wait, if its settings say that. */

@@ -187,6 +187,10 @@ final class Peer {
         List.copyOf(clients.values()).forEach(Client::endWaitingCalls);
     }
 
+    void disconnect(String broker) {
+        List.copyOf(clients.values()).forEach(it -> it.brokers().disconnect(broker));
+    }
+
     void sweep() {
         List.copyOf(clients.values()).forEach(Client::closeIfIdle);
     }

@@ -156,6 +156,11 @@ public final class Peers {
         open.values().forEach(peer -> peer.inItsThread(peer::endWaitingCalls));
     }
 
+    /** Closes the connections of all clients to a broker. */
+    public void disconnect(String broker) {
+        open.values().forEach(peer -> peer.inItsThread(() -> peer.disconnect(broker)));
+    }
+
     /** Drops the clients that have been silent for a while. */
     public void sweep() {
         open.values().forEach(peer -> peer.inItsThread(peer::sweep));

@@ -166,6 +166,11 @@ public final class BrokerConnections {
         }
     }
 
+    /** Fails the requests that wait at a broker, as if its process had ended. */
+    public void disconnect(String address) {
+        connections.disconnect(dialled.apply(address));
+    }
+
     public void closeSoon() {
         ioThread.schedule(caller::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -47,6 +47,17 @@ public record Route(String topic, List<Holder> holders, SortedMap<String, Intege
             return isListed && master.isPresent();
         }
 
+        private Holder ledBy(String address) {
+            return new Holder(
+                    name,
+                    Optional.of(address),
+                    slaves,
+                    readQueues,
+                    writeQueues,
+                    isListed,
+                    listedNanos);
+        }
+
         private Holder unlisted() {
             return new Holder(name, master, slaves, readQueues, writeQueues, false, listedNanos);
         }
@@ -110,6 +121,19 @@ public record Route(String topic, List<Holder> holders, SortedMap<String, Intege
                 QueuePermission.isWritable(queues.perm()) ? queues.writeQueueNums() : 0,
                 true,
                 nowNanos);
+    }
+
+    Route withSuccessor(String formerMaster, String successor) {
+        return new Route(
+                topic,
+                holders.stream()
+                        .map(
+                                it ->
+                                        it.master().equals(Optional.of(formerMaster))
+                                                ? it.ledBy(successor)
+                                                : it)
+                        .toList(),
+                fixedQueues);
     }
 
     /** The route without an unlisted broker that says it no longer has the topic. */

@@ -3,6 +3,8 @@ package io.apogeemq.grpc.cluster;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -37,6 +39,9 @@ public final class Routes {
     private final ConcurrentMap<String, Known> known = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, CompletableFuture<Route>> asked = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, Long> failedNanos = new ConcurrentHashMap<>(); // by address
+
+    /** The replica set of each address that a route has named as its master. */
+    private final ConcurrentMap<String, String> setOfMaster = new ConcurrentHashMap<>();
 
     public Routes(NameServers nameServers, String cluster, Clock clock) {
         this.cluster = cluster;
@@ -92,6 +97,31 @@ public final class Routes {
         return failed != null && clock.nanoTime() - failed < SUSPECT_NANOS;
     }
 
+    /**
+     * The new master for each address that routes have named, and that no longer leads.
+     *
+     * @param masters the present ones, by the name of their replica set
+     */
+    Map<String, String> successors(Map<String, String> masters) {
+        Map<String, String> successors = new HashMap<>();
+        setOfMaster.forEach(
+                (address, set) -> {
+                    if (masters.containsKey(set) && !masters.containsValue(address)) {
+                        successors.put(address, masters.get(set));
+                    }
+                });
+        return successors;
+    }
+
+    /** Corrects all routes at once, so that no request is repeated at the former master. */
+    void replace(String former, String successor) {
+        String set = setOfMaster.remove(former);
+        setOfMaster.put(successor, set);
+        known.replaceAll(
+                (topic, it) ->
+                        new Known(it.route().withSuccessor(former, successor), it.askedNanos()));
+    }
+
     /** Drops what has not been used for a while. */
     public void sweep() {
         long now = clock.nanoTime();
@@ -126,7 +156,15 @@ public final class Routes {
     private Known next(String topic, Known last, TopicRouteData listed) {
         long now = clock.nanoTime();
         Route before = last == null ? Route.absent(topic) : last.route();
-        return kept(listed == null ? before : before.updated(listed, now), now);
+        if (listed == null) {
+            return kept(before, now);
+        }
+        listed.brokerDatas()
+                .forEach(
+                        set ->
+                                set.masterAddress()
+                                        .ifPresent(it -> setOfMaster.put(it, set.brokerName())));
+        return kept(before.updated(listed, now), now);
     }
 
     /** Unknown topics take no memory: clients can invent any number of them. */

@@ -4,6 +4,7 @@ import apache.rocketmq.v2.Code;
 import com.google.protobuf.ByteString;
 import io.apogeemq.grpc.call.Call;
 import io.apogeemq.grpc.call.LastAnswers;
+import io.apogeemq.grpc.call.OrderlyAcks;
 import io.apogeemq.grpc.call.Request;
 import io.apogeemq.grpc.cluster.Destination;
 import io.apogeemq.grpc.cluster.Target;
@@ -15,11 +16,13 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeRequestHeader;
 import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeResponseHeader;
+import io.apogeemq.remoting.protocol.pop.FurtherAcks;
 import io.apogeemq.remoting.protocol.pop.Receipt;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /** The requests about the leases that a group has in a topic. Each goes to the master that its receipt names. */
 record Leases(Call call, String group, String topic) {
@@ -32,15 +35,41 @@ record Leases(Call call, String group, String topic) {
     }
 
     CompletableFuture<Void> ack(ReceiptHandle handle) {
-        return send(
-                handle.receipt(),
-                Request.repeatable(RequestCode.ACK_MESSAGE, ackHeader(handle)),
-                answer -> null);
+        return ack(handle, () -> 0).thenAccept(done -> {});
     }
 
-    CommandHeader ackHeader(ReceiptHandle handle) {
-        return handle.around(
-                AckMessageRequestHeader.of(group, topic, handle.receipt(), true), false);
+    /**
+     * Returns the further messages that the master has acknowledged with it.
+     *
+     * @param further is asked whenever the request is written, and must not change after the first time
+     */
+    CompletableFuture<Long> ack(ReceiptHandle handle, LongSupplier further) {
+        Receipt receipt = handle.receipt();
+        CommandHeader first =
+                handle.around(AckMessageRequestHeader.of(group, topic, receipt, true), false);
+        OrderlyAcks.OfPop ofPop =
+                handle.liteTopic().isEmpty()
+                        ? call.client().orderlyAcks().ofOrNull(group, topic, receipt)
+                        : null;
+        return send(
+                receipt,
+                target -> {
+                    long earlier = ofPop == null ? 0 : ofPop.bits();
+                    return Request.repeatable(
+                            RequestCode.ACK_MESSAGE,
+                            out -> {
+                                first.write(out);
+                                FurtherAcks.write(
+                                        out, further.getAsLong() | earlier, ofPop != null);
+                            });
+                },
+                answer -> {
+                    long done = answer.fields().longOr(FurtherAcks.DONE, 0);
+                    if (ofPop != null) {
+                        ofPop.add(FurtherAcks.bitOf(receipt) | done);
+                    }
+                    return done;
+                });
     }
 
     /**
@@ -119,12 +148,17 @@ record Leases(Call call, String group, String topic) {
                 .thenCompose(this::ack);
     }
 
-    <T> CompletableFuture<T> send(
+    private <T> CompletableFuture<T> send(
             Receipt receipt, Request request, Function<RemotingCommand, T> read) {
+        return send(receipt, target -> request, read);
+    }
+
+    private <T> CompletableFuture<T> send(
+            Receipt receipt, Function<Target, Request> request, Function<RemotingCommand, T> read) {
         return call.forward(
                 topic,
                 Destination.masterOf(receipt.brokerName(), Code.INVALID_RECEIPT_HANDLE),
-                target -> request,
+                request,
                 (target, answer) -> {
                     Statuses.requireSuccess(answer, Code.INVALID_RECEIPT_HANDLE);
                     return read.apply(answer);

@@ -1,10 +1,6 @@
 package io.apogeemq.grpc.receive;
 
 import io.apogeemq.grpc.call.Client;
-import io.apogeemq.grpc.call.Request;
-import io.apogeemq.remoting.code.RequestCode;
-import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.command.HeaderWriter;
 import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.pop.FurtherAcks;
 import io.apogeemq.remoting.protocol.pop.Receipt;
@@ -20,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Threads: confined to the io thread of the client.
  */
-final class SharedAck implements CommandHeader {
+final class SharedAck {
     /** The master judges one signature for all of them. */
     private record Key(
             Client client,
@@ -49,15 +45,13 @@ final class SharedAck implements CommandHeader {
 
     private final Key key;
     private final Leases leases;
-    private final CommandHeader first;
     private CompletableFuture<Long> confirmed;
     private long further;
     private boolean isSent;
 
-    private SharedAck(Key key, Leases leases, ReceiptHandle first) {
+    private SharedAck(Key key, Leases leases) {
         this.key = key;
         this.leases = leases;
-        this.first = leases.ackHeader(first);
     }
 
     static CompletableFuture<?> send(Leases leases, ReceiptHandle handle) {
@@ -80,7 +74,7 @@ final class SharedAck implements CommandHeader {
                         receipt.startOffset());
         SharedAck unsent = UNSENT.get().get(key);
         if (unsent == null) {
-            return new SharedAck(key, leases, handle).start(receipt);
+            return new SharedAck(key, leases).start(handle);
         }
         if (Math.abs(unsent.leases.call().millisLeft() - leases.call().millisLeft())
                 > SAME_DEADLINE_MILLIS) {
@@ -90,13 +84,9 @@ final class SharedAck implements CommandHeader {
         return unsent.confirmed.thenCompose(bits -> (bits & bit) != 0 ? DONE : leases.ack(handle));
     }
 
-    private CompletableFuture<Long> start(Receipt receipt) {
+    private CompletableFuture<Long> start(ReceiptHandle first) {
         UNSENT.get().put(key, this);
-        CompletableFuture<Long> answered =
-                leases.send(
-                        receipt,
-                        Request.repeatable(RequestCode.ACK_MESSAGE, this),
-                        answer -> answer.fields().longOr(FurtherAcks.DONE, 0));
+        CompletableFuture<Long> answered = leases.ack(first, this::furtherToWrite);
         confirmed =
                 answered.handle(
                         (bits, failure) -> {
@@ -107,13 +97,9 @@ final class SharedAck implements CommandHeader {
     }
 
     /** A header is written again after it was signed, so it must not change from now on. */
-    @Override
-    public void write(HeaderWriter out) {
+    private long furtherToWrite() {
         takeNoMore();
-        first.write(out);
-        if (further != 0) {
-            out.put(FurtherAcks.ASKED, further);
-        }
+        return further;
     }
 
     private void takeNoMore() {

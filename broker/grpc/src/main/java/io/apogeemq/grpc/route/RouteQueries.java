@@ -129,10 +129,11 @@ public final class RouteQueries {
             Route route, SubscriptionGroupConfig group, Resource topic, Endpoints endpoints) {
         QueryAssignmentResponse.Builder response =
                 QueryAssignmentResponse.newBuilder().setStatus(Statuses.OK);
-        boolean isOrderly =
-                group.consumeMessageOrderly()
-                        && !LiteAttributes.boundTopic(group).equals(route.topic());
-        for (Holder holder : route.offered()) {
+        boolean isLite = LiteAttributes.boundTopic(group).equals(route.topic());
+        boolean isOrderly = group.consumeMessageOrderly() && !isLite;
+        // With an assignment, an SDK drops the attempt id that recovers a lost answer at the next
+        // master.
+        for (Holder holder : isOrderly || isLite ? route.holders() : route.offered()) {
             MessageQueue.Builder queue =
                     queue(topic, holder, endpoints).setPermission(Permission.READ_WRITE);
             int assignments = isOrderly ? holder.readQueues() : Math.min(1, holder.readQueues());
