@@ -1,23 +1,32 @@
 package io.apogeemq.client.consumer;
 
+import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.QueueCalls;
+import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.client.error.NoRouteException;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lite.LiteReceiptHeader;
 import io.apogeemq.remoting.protocol.pop.AckMessageRequestHeader;
 import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeRequestHeader;
 import io.apogeemq.remoting.protocol.pop.ChangeInvisibleTimeResponseHeader;
+import io.apogeemq.remoting.protocol.pop.FurtherAcks;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.remoting.protocol.pop.Receipt;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
+import io.apogeemq.remoting.transport.RemotingException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A popped message, and the requests that extend or end its invisible time.
@@ -28,13 +37,27 @@ import java.util.function.Function;
  */
 final class Lease {
     /** What the leases of one consumer have in common. */
-    record Holder(String group, QueueCalls calls, Clock clock) {}
+    record Holder(
+            String group, boolean isOrderly, QueueCalls calls, ClientConnections connections) {
+        Clock clock() {
+            return connections.clock();
+        }
+    }
+
+    private static final Duration REPEAT_PAUSE = Duration.ofMillis(250);
+
+    /** A failover is over by then. */
+    private static final Duration REPEAT_LIMIT = Duration.ofSeconds(30);
 
     private final Holder holder;
     private final MessageQueue queue;
     private final String liteTopic; // empty: of an ordinary queue
     private final MessageExt message;
     private final boolean holdsQueue;
+    private final long startOffset;
+
+    /** Shared by all that an orderly pop took from one queue, else null. See {@link FurtherAcks#REMEMBERED}. */
+    private final AtomicLong acknowledgedOfPop;
 
     /** Never fails. Guarded by this. */
     private CompletableFuture<Receipt> receipt;
@@ -43,8 +66,15 @@ final class Lease {
 
     /**
      * @param endNanos counted from before the pop was sent, so not later than at the broker
+     * @param before in the same answer; null for the first, and for lite topics
      */
-    Lease(Holder holder, String topic, String liteTopic, PoppedMessage popped, long endNanos) {
+    Lease(
+            Holder holder,
+            String topic,
+            String liteTopic,
+            PoppedMessage popped,
+            long endNanos,
+            Lease before) {
         Receipt first = popped.receipt();
         this.holder = holder;
         this.liteTopic = liteTopic;
@@ -60,6 +90,14 @@ final class Lease {
                         .receivedFrom(
                                 new MessageQueue(storedTopic, first.brokerName(), first.queueId()));
         this.holdsQueue = first.isOrderly();
+        this.startOffset = first.startOffset();
+        if (before != null
+                && before.startOffset == startOffset
+                && before.message.queue().equals(message.queue())) {
+            this.acknowledgedOfPop = before.acknowledgedOfPop;
+        } else {
+            this.acknowledgedOfPop = holdsQueue && liteTopic.isEmpty() ? new AtomicLong() : null;
+        }
         this.receipt = CompletableFuture.completedFuture(first);
         this.endNanos = endNanos;
     }
@@ -93,11 +131,20 @@ final class Lease {
 
     /** Fails if our broker has given the message out again. */
     CompletableFuture<Void> ack() {
-        return end(
-                "acknowledgement of a message",
-                RequestCode.ACK_MESSAGE,
-                current ->
-                        AckMessageRequestHeader.of(holder.group(), queue.topic(), current, true));
+        return end("acknowledgement of a message", RequestCode.ACK_MESSAGE, this::ackHeader);
+    }
+
+    private CommandHeader ackHeader(Receipt current) {
+        var plain = AckMessageRequestHeader.of(holder.group(), queue.topic(), current, true);
+        long bit = acknowledgedOfPop == null ? 0 : FurtherAcks.bitOf(current);
+        if (bit == 0) {
+            return plain;
+        }
+        long earlier = acknowledgedOfPop.getAndAccumulate(bit, (some, more) -> some | more) & ~bit;
+        return out -> {
+            plain.write(out);
+            FurtherAcks.write(out, earlier, true);
+        };
     }
 
     /** Returns a message that the application has not seen; our broker counts no attempt. */
@@ -139,7 +186,7 @@ final class Lease {
             before = receipt;
             receipt = next;
         }
-        return before.thenCompose(current -> change(current, time))
+        return before.thenCompose(current -> throughFailover(() -> change(current, time)))
                 .whenComplete(
                         (changed, failure) ->
                                 next.complete(failure == null ? changed : before.join()))
@@ -169,7 +216,45 @@ final class Lease {
     private CompletableFuture<Void> end(
             String what, int code, Function<Receipt, CommandHeader> header) {
         return newestReceipt()
-                .thenCompose(current -> ask(what, code, inLiteTopic(header.apply(current))));
+                .thenCompose(
+                        current ->
+                                throughFailover(
+                                        () -> ask(what, code, inLiteTopic(header.apply(current)))));
+    }
+
+    /** An ordered lease that its master does not hear of holds up its queue or key, so its requests are repeated. */
+    private <T> CompletableFuture<T> throughFailover(Supplier<CompletableFuture<T>> request) {
+        return holder.isOrderly()
+                ? repeatUntil(holder.clock().nanoTime() + REPEAT_LIMIT.toNanos(), request)
+                : request.get();
+    }
+
+    private <T> CompletableFuture<T> repeatUntil(
+            long lastNanos, Supplier<CompletableFuture<T>> request) {
+        ClientConnections connections = holder.connections();
+        return request.get()
+                .exceptionallyCompose(
+                        failure -> {
+                            if (!mayPass(RemotingException.causeOf(failure))
+                                    || connections.isClosed()
+                                    || nanosLeft() <= 0
+                                    || holder.clock().nanoTime() - lastNanos > 0) {
+                                return CompletableFuture.failedFuture(failure);
+                            }
+                            connections.routes().refresh(queue.topic());
+                            // Not on the client's timer, which drops its tasks when it is closed.
+                            return new CompletableFuture<Void>()
+                                    .completeOnTimeout(
+                                            null, REPEAT_PAUSE.toMillis(), TimeUnit.MILLISECONDS)
+                                    .thenCompose(paused -> repeatUntil(lastNanos, request));
+                        });
+    }
+
+    private static boolean mayPass(Throwable cause) {
+        return cause instanceof BrokerRefusedException refusal
+                ? refusal.code() == ResponseCode.SERVICE_NOT_AVAILABLE
+                        || refusal.code() == ResponseCode.SYSTEM_ERROR
+                : cause instanceof RemotingException || cause instanceof NoRouteException;
     }
 
     private CommandHeader inLiteTopic(CommandHeader plain) {

@@ -101,7 +101,8 @@ final class LitePopSource extends PopSource {
                                         topic(),
                                         it.liteTopic(),
                                         it.popped(),
-                                        endNanos))
+                                        endNanos,
+                                        null))
                 .toList();
     }
 

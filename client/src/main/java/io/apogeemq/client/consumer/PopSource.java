@@ -264,10 +264,12 @@ class PopSource {
 
     List<Lease> leasesIn(RemotingCommand response, long endNanos) {
         return switch (response.code()) {
-            case ResponseCode.SUCCESS ->
-                    PoppedMessage.allOf(response, place.brokerName()).stream()
-                            .map(it -> new Lease(shared.holder(), place.topic(), "", it, endNanos))
-                            .toList();
+            case ResponseCode.SUCCESS -> {
+                List<Lease> leases = new ArrayList<>();
+                PoppedMessage.allOf(response, place.brokerName())
+                        .forEach(it -> addLease(leases, it, endNanos));
+                yield leases;
+            }
             case ResponseCode.POLLING_TIMEOUT,
                     ResponseCode.POLLING_FULL,
                     ResponseCode.SYSTEM_BUSY ->
@@ -279,6 +281,12 @@ class PopSource {
                             response.code(),
                             response.remark());
         };
+    }
+
+    /** An answer has the messages of one queue together. */
+    private void addLease(List<Lease> ofAnswer, PoppedMessage popped, long endNanos) {
+        Lease before = ofAnswer.isEmpty() ? null : ofAnswer.get(ofAnswer.size() - 1);
+        ofAnswer.add(new Lease(shared.holder(), place.topic(), "", popped, endNanos, before));
     }
 
     /** A broker may compare only the hashes of tags, which can collide. */

@@ -41,8 +41,9 @@ final class PopSources implements AutoCloseable {
         var holder =
                 new Lease.Holder(
                         member.settings().group(),
+                        style.isOrderly(),
                         new QueueCalls(connections),
-                        connections.clock());
+                        connections);
         this.shared =
                 new PopSource.Shared(
                         holder,

@@ -252,7 +252,7 @@ class LiteConsumerTest {
             consumer.liteTopics().subscribe(names(8));
             assertEquals(List.of(), consumer.receive(1, BRIEFLY));
 
-            cluster.restartSecondMaster();
+            cluster.restartSecondMaster(() -> {});
             names(8).forEach(name -> send(parent, name, name));
 
             List<String> received = new ArrayList<>();

@@ -79,8 +79,9 @@ final class PopCluster implements AutoCloseable {
     }
 
     /** It keeps its address. */
-    void restartSecondMaster() {
+    void restartSecondMaster(Runnable whileDown) {
         brokers.stop("b");
+        whileDown.run();
         String port = addresses.get(1).replaceFirst(".*:", "");
         brokers.start("b", "brokerName=b", "traceTopicEnable=true", "listenPort=" + port);
         Deadline.awaitServers(() -> admin.cluster().masters().size() == 2, () -> "no two masters");

@@ -281,4 +281,20 @@ class SimpleConsumerTest {
 
         assertEquals(Map.of("k0", 1, "k1", 2), scanned.timesByKey());
     }
+
+    @Test
+    void anOrderlyAcknowledgementIsRepeatedUntilAMasterTakesIt() throws InterruptedException {
+        String topic = cluster.topic("patient", 2, 1);
+        cluster.send(topic, 0, 4);
+        try (SimpleConsumer consumer = cluster.simple(topic).orderly().build()) {
+            List<LeasedMessage> batches = receive(consumer, 4);
+            List<CompletableFuture<Void>> acks = new ArrayList<>();
+
+            cluster.restartSecondMaster(
+                    () -> batches.forEach(it -> acks.add(consumer.ackAsync(it))));
+
+            acks.forEach(CompletableFuture::join);
+            assertEquals(cluster.send(topic, 4, 8), Set.copyOf(keys(receive(consumer, 4))));
+        }
+    }
 }
