@@ -16,6 +16,7 @@ import org.apache.rocketmq.client.apis.ClientServiceProvider;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.MessageListener;
+import org.apache.rocketmq.client.apis.consumer.PushConsumer;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.Message;
 import org.apache.rocketmq.client.apis.message.MessageBuilder;
@@ -53,8 +54,11 @@ final class DefaultClientsScenario {
     }
 
     private String run() throws Exception {
+        List<PushConsumer> leaving = List.of();
         if (Boolean.getBoolean("traffic.bySet")) {
             startBySet();
+        } else if (Boolean.getBoolean("traffic.guest")) {
+            leaving = startPushing(3);
         } else if (Boolean.getBoolean("traffic.ordered")) {
             startPush("orderly", 1, "keyed");
             sendByKey(producer("keyed"));
@@ -65,6 +69,9 @@ final class DefaultClientsScenario {
             Expect.pause();
         }
         diary.stopSending();
+        for (PushConsumer consumer : leaving) {
+            consumer.close();
+        }
         return "";
     }
 
@@ -79,8 +86,7 @@ final class DefaultClientsScenario {
 
     private void startEveryWay() throws Exception {
         for (int member = 1; member <= 2; member++) {
-            startPush("push", member, "spread", "single", "delayed", "halves");
-            startPush("orderly", member, "keyed");
+            startPushing(member);
         }
         startSimple();
         startSenders();
@@ -88,6 +94,12 @@ final class DefaultClientsScenario {
             sendOtherKinds();
             consumeOtherKinds();
         }
+    }
+
+    private List<PushConsumer> startPushing(int member) throws Exception {
+        return List.of(
+                startPush("push", member, "spread", "single", "delayed", "halves"),
+                startPush("orderly", member, "keyed"));
     }
 
     private void sendOtherKinds() throws Exception {
@@ -222,15 +234,15 @@ final class DefaultClientsScenario {
         return sdk.newMessageBuilder().setTopic(prefix + topic).setBody(body);
     }
 
-    private void startPush(String group, int member, String... topics) throws Exception {
-        startPush(group, noting(group, member), Stream.of(topics).map(prefix::concat));
+    private PushConsumer startPush(String group, int member, String... topics) throws Exception {
+        return startPush(group, noting(group, member), Stream.of(topics).map(prefix::concat));
     }
 
-    private void startPush(String group, MessageListener listener, Stream<String> topics)
+    private PushConsumer startPush(String group, MessageListener listener, Stream<String> topics)
             throws Exception {
         Map<String, FilterExpression> subscriptions = new HashMap<>();
         topics.forEach(it -> subscriptions.put(it, FilterExpression.SUB_ALL));
-        started(
+        return started(
                 sdk.newPushConsumerBuilder()
                                 .setClientConfiguration(app.configuration())
                                 .setConsumerGroup(prefix + group)
@@ -247,15 +259,16 @@ final class DefaultClientsScenario {
     }
 
     /**
-     * A message tells only the queue that was asked. A push consumer has got it from that broker, but
-     * maybe from another of its queues. Only an orderly group gets it again from the same place.
+     * A message tells the queue that was asked, and only its receipt where it came from. Only an
+     * orderly group gets it again from the same place.
      */
     private void got(MessageView message, String group, int member) {
         var view = (MessageViewImpl) message;
         boolean isInPlace =
                 group.equals("orderly")
                         || (view.getDeliveryAttempt() == 1 && !group.matches("simple|lite"));
-        String place = view.getMessageQueue().getBroker().getName() + "/@" + view.getOffset();
+        String[] receipt = view.getReceiptHandle().split(" ", -1);
+        String place = receipt[5] + "/" + receipt[6] + "@" + view.getOffset();
         diary.got(Application.text(message), group, member, isInPlace ? place : "-");
     }
 

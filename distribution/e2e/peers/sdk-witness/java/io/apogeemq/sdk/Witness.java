@@ -39,6 +39,8 @@ public final class Witness {
                     entry("steps", ReceiveScenarios::steps),
                     entry("backlog-push", BacklogScenarios::push),
                     entry("backlog-simple", BacklogScenarios::simple),
+ entry("fill", BacklogScenarios::fill),
+ entry("drain", BacklogScenarios::drain),
                     entry("priorities", ReceiveScenarios::priorities),
                     entry("keys-push", KeyScenarios::push),
                     entry("keys-simple", KeyScenarios::simple),

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apogeemq.diary.Diary;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +43,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 final class DefaultClientsScenario {
     private static final int REQUEST_TIMEOUT_MILLIS = 3000;
     private static final boolean IS_BY_SET = Boolean.getBoolean("traffic.bySet");
+    private static final boolean IS_GUEST = Boolean.getBoolean("traffic.guest");
     private static final boolean IS_TIMED = Boolean.getBoolean("traffic.timed");
     private static final MessageQueueSelector BY_KEY =
             (queues, message, key) -> queues.get((Integer) key % queues.size());
@@ -52,6 +54,7 @@ final class DefaultClientsScenario {
     private final boolean pops;
     private final Diary diary;
     private final TransactionMQProducer producer;
+    private final List<DefaultMQPushConsumer> consumers = new ArrayList<>();
 
     private DefaultClientsScenario(Bench bench) throws Exception {
         String[] words = bench.nextLine().split(" ", -1);
@@ -70,7 +73,7 @@ final class DefaultClientsScenario {
     }
 
     private String run() throws Exception {
-        configure(producer, "producer");
+        configure(producer, IS_GUEST ? "guest" : "producer");
         producer.setTransactionListener(new Deciding());
         producer.start();
         awaitRoute(producer);
@@ -78,6 +81,8 @@ final class DefaultClientsScenario {
             startBySet();
         } else if (IS_TIMED) {
             startTimed();
+        } else if (IS_GUEST) {
+            startPushing(3);
         } else if (Boolean.getBoolean("traffic.ordered")) {
             open(1);
             startOrderly(1);
@@ -87,6 +92,9 @@ final class DefaultClientsScenario {
         }
         bench.nextLine();
         diary.stopSending();
+        if (IS_GUEST) {
+            consumers.forEach(DefaultMQPushConsumer::shutdown);
+        }
         return "";
     }
 
@@ -284,13 +292,17 @@ final class DefaultClientsScenario {
     }
 
     private void startConsumers(int member) throws Exception {
+        startPushing(member);
+        startPulling(member);
+    }
+
+    private void startPushing(int member) throws Exception {
         open(member);
         listen(consumer("push", member, "spread", "single", "delayed", "halves"), "push", member);
         if (pops) {
             listen(popping(consumer("pop", member, "spread")), "pop", member);
         }
         startOrderly(member);
-        startPulling(member);
     }
 
     private static DefaultMQPushConsumer popping(DefaultMQPushConsumer consumer) throws Exception {
@@ -379,6 +391,7 @@ final class DefaultClientsScenario {
                         prefix + group, bench.user().hook(), new AllocateMessageQueueAveragely());
         configure(consumer, "member" + member);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumers.add(consumer);
         if (IS_TIMED) {
             pullAgainSoon(consumer);
         }

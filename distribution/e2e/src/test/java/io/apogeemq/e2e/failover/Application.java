@@ -86,9 +86,19 @@ public enum Application {
             return with(BY_SET);
         }
 
-        /** Where Apache's clients and the SDK only send by key and consume in order. */
-        Site ordered() {
+        /** Where applications only send by key and consume in order. */
+        public Site ordered() {
             return with(ORDERED);
+        }
+
+        /** Where an application is only a third member of the groups that have two. Its stop closes them. */
+        Site asGuest() {
+            return with("-Dtraffic.guest=true");
+        }
+
+        /** Where the SDK dials only the first gateways. */
+        public Site gateways(int nodes) {
+            return new Site(host, nameServers, first(nodes).endpoints, user, javaOptions);
         }
 
         /** Where {@link Application#TIMED} also sets timers that outlast several restarts. */
@@ -178,7 +188,7 @@ public enum Application {
             return Way.BY_SET;
         }
         if (site.javaOptions.contains(ORDERED)) {
-            return Set.of(Way.SELECTOR, Way.ORDERLY);
+            return Set.of(Way.SELECTOR, this == OURS ? Way.ORDERLY_POP : Way.ORDERLY);
         }
         if (this == TIMED) {
             Set<Way> ways =
@@ -240,10 +250,15 @@ public enum Application {
         List<String> options = new ArrayList<>(QuickJvm.OPTIONS);
         options.add("-Xmx256m");
         options.addAll(site.javaOptions);
-        var witness = new SdkProcess(site.host, SdkProcess.NEWEST, diary.getParent(), options);
+        String release = System.getProperty("nodes.sdk", SdkProcess.NEWEST);
+        var witness = new SdkProcess(site.host, release, diary.getParent(), options);
         String settings =
-                "endpoints=%s prefix=%s diary=%s timeoutSeconds=3"
-                        .formatted(site.endpoints, prefix(), diary);
+                "endpoints=%s prefix=%s diary=%s timeoutSeconds=%d"
+                        .formatted(
+                                site.endpoints,
+                                prefix(),
+                                diary,
+                                Integer.getInteger("nodes.sdkTimeout", 3));
         if (site.user.isPresent()) {
             settings +=
                     " tls=true accessKey=%s secretKey=%s"

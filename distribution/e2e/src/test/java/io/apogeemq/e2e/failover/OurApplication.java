@@ -21,6 +21,7 @@ import io.apogeemq.diary.Diary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -52,8 +53,14 @@ final class OurApplication {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         var application = new OurApplication(arguments);
+        List<PushConsumer> leaving = List.of();
         if (Boolean.getBoolean("traffic.bySet")) {
             application.startBySet();
+        } else if (Boolean.getBoolean("traffic.guest")) {
+            leaving = application.startPushing(application.connections("member3"), 3);
+        } else if (Boolean.getBoolean("traffic.ordered")) {
+            application.startOrderlyPop(application.ofProducers, 1);
+            application.sendByKey();
         } else {
             application.startConsumers(1);
             application.startConsumers(2);
@@ -64,6 +71,7 @@ final class OurApplication {
         }
         System.in.read();
         application.diary.stopSending();
+        leaving.forEach(PushConsumer::close);
         System.out.println("stopped");
         System.in.readAllBytes();
         System.exit(0);
@@ -109,9 +117,7 @@ final class OurApplication {
                     producer.sendOneway(message("spread", body));
                     return Diary.DONE;
                 });
-        diary.repeat(
-                "selector",
-                (body, key) -> checked(producer.send(message("keyed", body), byKey(key))));
+        sendByKey();
         diary.repeat("oneSet", (body, key) -> checked(producer.send(message("single", body))));
         diary.repeat(
                 "delayed",
@@ -141,6 +147,12 @@ final class OurApplication {
                 });
     }
 
+    private void sendByKey() {
+        diary.repeat(
+                "selector",
+                (body, key) -> checked(producer.send(message("keyed", body), byKey(key))));
+    }
+
     private static SendOptions byKey(int key) {
         return SendOptions.DEFAULT.withSelector(
                 (queues, message) -> queues.get(key % queues.size()));
@@ -157,12 +169,24 @@ final class OurApplication {
         return Diary.DONE;
     }
 
+    private List<PushConsumer> startPushing(ClientConnections shared, int member) {
+        return List.of(
+                consumer(shared, Way.PUSH).listener(noting(Way.PUSH, member)).build(),
+                consumer(shared, Way.ORDERLY).orderly(noting(Way.ORDERLY, member)).build(),
+                consumer(shared, Way.POP).pop().listener(noting(Way.POP, member)).build(),
+                startOrderlyPop(shared, member));
+    }
+
+    private PushConsumer startOrderlyPop(ClientConnections shared, int member) {
+        return consumer(shared, Way.ORDERLY_POP)
+                .pop()
+                .orderly(noting(Way.ORDERLY_POP, member))
+                .build();
+    }
+
     private void startConsumers(int member) {
         ClientConnections shared = connections("member" + member);
-        consumer(shared, Way.PUSH).listener(noting(Way.PUSH, member)).build();
-        consumer(shared, Way.ORDERLY).orderly(noting(Way.ORDERLY, member)).build();
-        consumer(shared, Way.POP).pop().listener(noting(Way.POP, member)).build();
-        consumer(shared, Way.ORDERLY_POP).pop().orderly(noting(Way.ORDERLY_POP, member)).build();
+        startPushing(shared, member);
         PullConsumer pulling =
                 PullConsumer.builder()
                         .connections(shared)

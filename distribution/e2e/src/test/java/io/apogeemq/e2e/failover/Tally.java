@@ -220,6 +220,15 @@ final class Tally {
         return begunBetween(1, Long.MAX_VALUE).filter(Sent::isAcknowledged).count();
     }
 
+    boolean isEachAcknowledgedAfter(long millis) {
+        return messages.keySet().stream()
+                .allMatch(way -> acknowledgements(way).anyMatch(it -> it > millis));
+    }
+
+    boolean hasServedGuestAfter(long millis) {
+        return deliveries.stream().anyMatch(it -> it.member.equals("3") && it.millis >= millis);
+    }
+
     boolean hasSentAfter(long millis) {
         return begunBetween(millis, Long.MAX_VALUE).findAny().isPresent();
     }
@@ -424,11 +433,11 @@ final class Tally {
             }
         }
 
-        /** So a message has left the log after its delivery. The SDK's places lack the queue. */
+        /** So a message has left the log after its delivery. */
         void countReplaced() {
             Map<String, Sent> byPlace = new HashMap<>();
             for (Delivery it : deliveries) {
-                if (it.message.way == Way.SELECTOR && it.place.matches(".*\\d@.*")) {
+                if (it.message.way == Way.SELECTOR && !it.place.equals("-")) {
                     Sent first = byPlace.computeIfAbsent(it.place, place -> it.message);
                     if (!first.equals(it.message)) {
                         at(it.group, it.millis).broken.add(it.message + " has replaced " + first);

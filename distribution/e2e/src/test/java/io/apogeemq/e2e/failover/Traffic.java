@@ -46,6 +46,7 @@ public final class Traffic implements AutoCloseable {
     private final Path folder;
     private final List<Application> applications;
     private final List<Run> runs = new ArrayList<>();
+    private final List<Application.Running> guests = new ArrayList<>();
     private final NavigableMap<Long, String> steps = new TreeMap<>();
     private final List<Excuse> excuses = new CopyOnWriteArrayList<>();
     private Application.Site site;
@@ -163,6 +164,26 @@ public final class Traffic implements AutoCloseable {
         applications.forEach(this::restart);
     }
 
+    /** Gives each group of two a third member, and returns when all of these have got a message. */
+    public void addGuests() {
+        long now = System.currentTimeMillis();
+        runs.forEach(
+                it -> guests.add(it.application.start(site.asGuest(), it.diary, routeInterval)));
+        if (!await(() -> runs.stream().allMatch(it -> it.tally().hasServedGuestAfter(now)))) {
+            throw new AssertionError("a third member gets nothing: " + guests);
+        }
+    }
+
+    /** Their processes go on, with their connections. */
+    public void closeGuests() {
+        guests.forEach(it -> it.stopSending().run());
+    }
+
+    public void killGuests() {
+        guests.forEach(it -> it.kill().run());
+        guests.clear();
+    }
+
     private Run runOf(Application application) {
         return runs.get(applications.indexOf(application));
     }
@@ -203,6 +224,11 @@ public final class Traffic implements AutoCloseable {
         if (!await(() -> runs.stream().allMatch(it -> it.tally().hasSentAfter(end)))) {
             throw new AssertionError("an application has stopped sending: " + unsteady());
         }
+    }
+
+    /** Waits until each way has had a send acknowledged after this time, but not for ever. */
+    public void awaitSendsAfter(long millis) {
+        await(() -> runs.stream().allMatch(it -> it.tally().isEachAcknowledgedAfter(millis)));
     }
 
     /** From now until its end, a fault of the test explains these harms. Safe for any thread. */
@@ -367,6 +393,7 @@ public final class Traffic implements AutoCloseable {
 
     @Override
     public void close() {
+        killGuests();
         runs.forEach(it -> it.running.kill().run());
     }
 }
