@@ -5,13 +5,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Dispatch;
+import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.admin.VerifyStoreStatus;
+import io.apogeemq.remoting.server.ConnectionListener;
+import io.apogeemq.remoting.server.ProcessorTable;
+import io.apogeemq.remoting.server.RemotingServer;
+import io.apogeemq.remoting.server.RequestProcessor;
+import io.apogeemq.remoting.server.ServerConfig;
+import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.server.StandaloneServer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +50,31 @@ class StoreVerifyCommandTest {
     @AfterEach
     void stopServers() {
         server.close();
+    }
+
+    @Test
+    void endsIfTheBrokerOpensItsStoreAgainAndForgetsTheVerification() {
+        var answers = new AtomicInteger();
+        RequestProcessor forgetful =
+                (request, reply) -> {
+                    int run = answers.incrementAndGet() <= 2 ? 1 : 0;
+                    reply.succeedWith(
+                            new VerifyStoreStatus(
+                                    run, run == 1, false, 0, 0, 0, 0, 0, 0, 0, "", List.of()));
+                };
+        ProcessorTable requests =
+                ProcessorTable.builder().on(RequestCode.VERIFY_STORE, forgetful).build();
+        try (var loops = new EventLoops("forgetful", 1, EventLoops.Transport.AUTO);
+                var broker =
+                        new RemotingServer(
+                                ServerConfig.onPort(0), loops, requests, ConnectionListener.NONE)) {
+            broker.start();
+
+            CommandLineRun run = run("storeVerify", "-b", "127.0.0.1:" + broker.port());
+
+            assertEquals(1, run.exitCode(), run.out());
+            assertTrue(run.out().contains("stopped early: the broker has dropped it"), run.out());
+        }
     }
 
     @Test

@@ -12,18 +12,24 @@ import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.remoting.protocol.admin.VerifyFinding;
 import io.apogeemq.remoting.protocol.admin.VerifyStoreStatus;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Makes running brokers verify their stores, waits, and prints the findings. Threads: confined to
  * the main thread.
  */
 public final class StoreVerify {
+    private static final Duration BEGINS_WITHIN = Duration.ofSeconds(30);
+    private static final String DROPPED =
+            "the broker has dropped it, as at a restart or a change of its role: run it again";
+
     private StoreVerify() {}
 
     public static Command command() {
@@ -64,10 +70,23 @@ public final class StoreVerify {
                         .cluster()
                         .startStoreVerify(address, ReadRate.bytesPerSecond(call.arguments()))
                         .run();
-        return call.await(
-                () -> call.admin().cluster().storeVerifyStatus(address),
-                status -> status.run() >= run && !status.running(),
-                status -> progress(address, status));
+        long startedMillis = System.currentTimeMillis();
+        var latest = new AtomicLong(System.nanoTime() + BEGINS_WITHIN.toNanos());
+        VerifyStoreStatus last =
+                call.await(
+                        () -> call.admin().cluster().storeVerifyStatus(address),
+                        status -> {
+                            if (status.run() < run) { // a store that is opened again counts from 0
+                                return System.nanoTime() - latest.get() >= 0;
+                            }
+                            latest.set(System.nanoTime());
+                            return !status.running();
+                        },
+                        status -> progress(address, status));
+        return last.run() >= run
+                ? last
+                : new VerifyStoreStatus(
+                        run, false, false, startedMillis, 0, 0, 0, 0, 0, 0, DROPPED, List.of());
     }
 
     private static String progress(String address, VerifyStoreStatus now) {
