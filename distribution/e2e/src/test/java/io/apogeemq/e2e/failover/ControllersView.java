@@ -49,6 +49,7 @@ public record ControllersView(ThreeNodes nodes, AdminClient admin) {
         List<String> nodesBehind() {
             return data.replicasInfoTable().values().stream()
                     .flatMap(set -> set.notInSyncReplicas().stream())
+                    .filter(it -> !it.brokerAddress().isEmpty()) // one that joins has only its id
                     .map(it -> HostAndPort.parse(it.brokerAddress()).host())
                     .toList();
         }
