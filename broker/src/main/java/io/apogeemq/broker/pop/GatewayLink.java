@@ -64,6 +64,10 @@ final class GatewayLink {
         return connection.isInProcess() ? 0 : NANOSECONDS.toMillis(clock.nanoTime() - heardNanos);
     }
 
+    boolean isBeingAsked() {
+        return probe != null;
+    }
+
     /** Completes on the io thread, when it is known whether it {@link #isSilent}. */
     CompletableFuture<Void> ask() {
         if (probe == null) {

@@ -52,7 +52,9 @@ final class PopProcessor implements RequestProcessor {
     private static final int MAX_BYTES = 256 << 10;
 
     /** How long a message waits for a gateway that is asked whether it is still there. */
-    private static final long TURN_MILLIS = 50;
+    private static final long TURN_MILLIS = 20;
+
+    private static final String SILENT = "the sender of this pop has not answered";
 
     private final Poll.Parts parts;
     private final LeaseKeeper keeper;
@@ -214,16 +216,21 @@ final class PopProcessor implements RequestProcessor {
 
         /** The messages must not wait for a slow answer, so the next pop gets its turn meanwhile. */
         private void askGateway() {
+            if (link.isSilent()) {
+                dismiss(SILENT);
+                return;
+            }
+            long millis = link.isBeingAsked() ? 0 : TURN_MILLIS;
             Future<?> turn =
                     reply().connection()
                             .ioThread()
-                            .schedule(this::passOn, TURN_MILLIS, TimeUnit.MILLISECONDS);
+                            .schedule(this::passOn, millis, TimeUnit.MILLISECONDS);
             link.ask()
                     .thenRun(
                             () -> {
                                 turn.cancel(false);
                                 if (link.isSilent()) {
-                                    dismiss("the sender of this pop has not answered");
+                                    dismiss(SILENT);
                                 } else {
                                     resume(Duration.ZERO);
                                 }

@@ -165,7 +165,10 @@ final class ReceiptProcessor {
 
     /** The receipts of a group that is ordered by key are those of a plain pop. */
     private static boolean isOrdered(PopQueue queueOrNull, boolean isOrderly) {
-        return isOrderly || (queueOrNull != null && queueOrNull.ledger().isByKey());
+        return isOrderly
+                || (queueOrNull != null
+                        && (queueOrNull.ledger().isByKey()
+                                || queueOrNull.owner().lastOrder() == Order.KEY));
     }
 
     /** Returns the bits of the leases that it has ended. */
@@ -272,13 +275,20 @@ final class ReceiptProcessor {
         boolean isGivenBack =
                 header.giveBack()
                         || (!channel.isEmpty() && LiteReceiptHeader.suspendIn(request.fields()));
-        change(header, channel, isGivenBack, reply, false);
+        change(
+                header,
+                channel,
+                isGivenBack,
+                request.fields().longOr(FurtherAcks.ASKED, 0),
+                reply,
+                false);
     }
 
     private void change(
             ChangeInvisibleTimeRequestHeader header,
             String channel,
             boolean isGivenBack,
+            long further,
             Reply reply,
             boolean mayBlock) {
         Receipt receipt = parse(header.extraInfo());
@@ -305,10 +315,12 @@ final class ReceiptProcessor {
                 && queue != null
                 && queue.receipts().mayHold(header.offset(), receipt.popTime())) {
             if (popped.shelver().fetch(queue, header.offset(), mayBlock)) {
-                change(header, channel, isGivenBack, reply, mayBlock);
+                change(header, channel, isGivenBack, further, reply, mayBlock);
             } else {
                 awaitShelf(
-                        reply, mayBlock, () -> change(header, channel, isGivenBack, reply, true));
+                        reply,
+                        mayBlock,
+                        () -> change(header, channel, isGivenBack, further, reply, true));
             }
             return;
         }
@@ -329,6 +341,7 @@ final class ReceiptProcessor {
                 header.offset(),
                 reply,
                 deadline);
+        acknowledgeFurther(queue, receipt, further, reply);
         var changed =
                 new ChangeInvisibleTimeResponseHeader(
                         popTime.getAsLong(), deadline - popTime.getAsLong(), receipt.reviveQid());

@@ -117,9 +117,7 @@ final class Receipts {
         synchronized (ledger) {
             for (int index = leases.first(); index != Leases.NONE; index = leases.after(index)) {
                 Grant grant = leases.grant(index);
-                if (which.test(grant)
-                        && Expiry.isHeld(leases, index, now)
-                        && !grant.holder().isSilent()) {
+                if (which.test(grant) && Expiry.isHeld(leases, index, now)) {
                     leases.setDeadline(index, now + grant.invisibleMillis());
                     ledger.noteChange();
                 }

@@ -141,9 +141,18 @@ final class Lease {
             return plain;
         }
         long earlier = acknowledgedOfPop.getAndAccumulate(bit, (some, more) -> some | more) & ~bit;
+        return naming(earlier, true, plain);
+    }
+
+    private CommandHeader withEarlierAcks(CommandHeader change) {
+        return acknowledgedOfPop == null ? change : naming(acknowledgedOfPop.get(), false, change);
+    }
+
+    private static CommandHeader naming(
+            long acknowledged, boolean isRemembered, CommandHeader plain) {
         return out -> {
             plain.write(out);
-            FurtherAcks.write(out, earlier, true);
+            FurtherAcks.write(out, acknowledged, isRemembered);
         };
     }
 
@@ -153,8 +162,9 @@ final class Lease {
                 "return of a message",
                 RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
                 current ->
-                        ChangeInvisibleTimeRequestHeader.givingBack(
-                                holder.group(), queue.topic(), current));
+                        withEarlierAcks(
+                                ChangeInvisibleTimeRequestHeader.givingBack(
+                                        holder.group(), queue.topic(), current)));
     }
 
     /** Asks for the group's {@code retryMaxTimes}. */
@@ -203,7 +213,8 @@ final class Lease {
                         queue,
                         "change of a message's invisible time",
                         RemotingCommand.request(
-                                RequestCode.CHANGE_MESSAGE_INVISIBLETIME, inLiteTopic(header)),
+                                RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
+                                inLiteTopic(withEarlierAcks(header))),
                         answer -> {
                             var changed =
                                     ChangeInvisibleTimeResponseHeader.read(
@@ -224,9 +235,7 @@ final class Lease {
 
     /** An ordered lease that its master does not hear of holds up its queue or key, so its requests are repeated. */
     private <T> CompletableFuture<T> throughFailover(Supplier<CompletableFuture<T>> request) {
-        return holder.isOrderly()
-                ? repeatUntil(holder.clock().nanoTime() + REPEAT_LIMIT.toNanos(), request)
-                : request.get();
+        return repeatUntil(holder.clock().nanoTime() + REPEAT_LIMIT.toNanos(), request);
     }
 
     private <T> CompletableFuture<T> repeatUntil(
@@ -250,11 +259,14 @@ final class Lease {
                         });
     }
 
-    private static boolean mayPass(Throwable cause) {
+    /** A group may be ordered by key although this consumer has not asked for an order. Its master then says to repeat. */
+    private boolean mayPass(Throwable cause) {
         return cause instanceof BrokerRefusedException refusal
                 ? refusal.code() == ResponseCode.SERVICE_NOT_AVAILABLE
-                        || refusal.code() == ResponseCode.SYSTEM_ERROR
-                : cause instanceof RemotingException || cause instanceof NoRouteException;
+                        || (holder.isOrderly() && refusal.code() == ResponseCode.SYSTEM_ERROR)
+                : holder.isOrderly()
+                        && (cause instanceof RemotingException
+                                || cause instanceof NoRouteException);
     }
 
     private CommandHeader inLiteTopic(CommandHeader plain) {

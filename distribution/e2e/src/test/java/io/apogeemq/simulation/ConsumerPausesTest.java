@@ -120,6 +120,33 @@ class ConsumerPausesTest {
     }
 
     @Test
+    void aGiveBackTellsTheSuccessorOfTheEarlierAcknowledgements() {
+        play(
+                Consumption.ORDERLY_POP,
+                () -> {
+                    send(2);
+                    List<PoppedMessage> batch = pop(2);
+                    Receipt first = batch.get(0).receipt();
+                    assertSuccess(ack(first, 0, true));
+                    master.kill(FOR_GOOD);
+
+                    cluster.await(
+                            "the successor takes it",
+                            () ->
+                                    succeeds(
+                                            giveBack(batch.get(1).receipt())
+                                                    .withMoreFields(
+                                                            out ->
+                                                                    FurtherAcks.write(
+                                                                            out,
+                                                                            FurtherAcks.bitOf(
+                                                                                    first),
+                                                                            false))));
+                    assertComes("m2", 1);
+                });
+    }
+
+    @Test
     void aMasterThatIsCutOffConfirmsNoAcknowledgementHoweverOftenItIsRepeated() {
         play(
                 Consumption.ORDERLY_POP,

@@ -3,7 +3,7 @@ package io.apogeemq.remoting.protocol.pop;
 import io.apogeemq.remoting.command.HeaderWriter;
 
 /**
- * Lets ACK_MESSAGE name further messages that the same pop took from the same queue. The master ends those leases
+ * Lets ACK_MESSAGE, or a change of the invisible time, acknowledge further messages that the same pop took from the same queue. The master ends those leases
  * that are open and at hand, and names them in its answer. The others need requests of their own, which say what is
  * wrong. So do all at a master that ignores these fields. ApogeeMQ only.
  *
@@ -14,7 +14,7 @@ public final class FurtherAcks {
     public static final String ASKED = "further";
 
     /**
-     * Of the request, and true: the sender will name this message again in its later acknowledgements of the same
+     * Of the request, and true: the sender will name this message again in its later requests about the same
      * orderly pop. So a new master learns of it, and only the last of them must wait for the replicas. Not for lite topics,
      * whose receipts have no common start.
      */
