@@ -40,7 +40,8 @@ public final class Returns {
                         PropertyKeys.DELAY,
                         PropertyKeys.REAL_TOPIC,
                         PropertyKeys.REAL_QUEUE_ID,
-                        PropertyKeys.DLQ_MEMBERS_DIFFER)
+                        PropertyKeys.DLQ_MEMBERS_DIFFER,
+                        PropertyKeys.DLQ_UNDELIVERABLE)
                 .with(PropertyKeys.RETRY_TOPIC, origin)
                 .with(PropertyKeys.ORIGIN_MESSAGE_ID, originId(message))
                 .withReconsumeTimes(message.reconsumeTimes() + 1);

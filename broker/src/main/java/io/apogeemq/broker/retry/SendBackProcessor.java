@@ -71,6 +71,8 @@ public final class SendBackProcessor implements RequestProcessor {
     /** Clients wait five seconds for the answer. */
     private static final Duration FETCH_PATIENCE = Duration.ofSeconds(3);
 
+    private static final int MAX_REASON_CHARS = 256;
+
     private final MessageStore store;
     private final MessageCopier copier;
     private final RetryRules rules;
@@ -149,6 +151,7 @@ public final class SendBackProcessor implements RequestProcessor {
         }
         ackPolicy.requireReplicas();
         SubscriptionGroupConfig group = rules.group(asked.group(), reply);
+        String why = request.fields().stringOr(ConsumerSendMsgBackRequestHeader.UNDELIVERABLE, "");
         Optional<MappedSlice> found = store.message(asked.offset());
         if (found.isEmpty() && asked.offset() < store.offsets().max()) {
             var fetched =
@@ -158,10 +161,10 @@ public final class SendBackProcessor implements RequestProcessor {
                     FETCH_PATIENCE,
                     slow,
                     reply,
-                    () -> sendBack(fetched.join(), asked, group, client, reply, null),
+                    () -> sendBack(fetched.join(), asked, why, group, client, reply, null),
                     () -> Reads.failAsLate(reply));
         } else {
-            sendBack(found, asked, group, client, reply, mayBlock ? null : request);
+            sendBack(found, asked, why, group, client, reply, mayBlock ? null : request);
         }
     }
 
@@ -190,6 +193,7 @@ public final class SendBackProcessor implements RequestProcessor {
     private void sendBack(
             Optional<MappedSlice> found,
             ConsumerSendMsgBackRequestHeader asked,
+            String whyUndeliverable,
             SubscriptionGroupConfig group,
             LanguageCode client,
             Reply reply,
@@ -230,14 +234,27 @@ public final class SendBackProcessor implements RequestProcessor {
                     append(
                             retry.orElseGet(
                                     () ->
-                                            Returns.deadLetter(
-                                                    message,
-                                                    originTopic(asked.group(), message),
-                                                    target.topicName())),
+                                            explained(
+                                                    Returns.deadLetter(
+                                                            message,
+                                                            originTopic(asked.group(), message),
+                                                            target.topicName()),
+                                                    whyUndeliverable)),
                             mayBlock);
             count(asked.group(), message, receipt.recordBytes(), retry.isEmpty());
             ackPolicy.acknowledge(receipt.endOffset(), true, reply, AckPolicy.Answers.PLAIN);
         }
+    }
+
+    private static Copy explained(Copy letter, String why) {
+        if (why.isEmpty()) {
+            return letter;
+        }
+        String text =
+                why.substring(0, Math.min(why.length(), MAX_REASON_CHARS))
+                        .replaceAll("\\p{Cntrl}", " ");
+        Copy explained = letter.with(PropertyKeys.DLQ_UNDELIVERABLE, text);
+        return explained.fits() ? explained : letter;
     }
 
     /** The topic of the message, or the one that the group has popped it from as a retry. */

@@ -4,14 +4,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
+import org.apache.rocketmq.client.apis.consumer.MessageListener;
 import org.apache.rocketmq.client.apis.consumer.SimpleConsumer;
 import org.apache.rocketmq.client.apis.message.MessageView;
 import org.apache.rocketmq.client.apis.producer.Producer;
 
-/** Consumers that always fail on the body "poison", and note each other body. */
+/** Consumers of a backlog. The first two always fail on the body "poison", and note each other body. */
 final class BacklogScenarios {
     private BacklogScenarios() {}
 
@@ -34,6 +37,28 @@ final class BacklogScenarios {
             }
         }
         return "";
+    }
+
+    /** Fails once for "2", and returns the first five bodies that have succeeded. With {@code lite}, it reads "chat". */
+    static String inTurn(Application app) throws Exception {
+        List<String> done = new CopyOnWriteArrayList<>();
+        var hasFailed = new AtomicBoolean();
+        MessageListener listener =
+                message -> {
+                    String body = Application.text(message);
+                    if (body.equals("2") && !hasFailed.getAndSet(true)) {
+                        return ConsumeResult.FAILURE;
+                    }
+                    done.add(body);
+                    return ConsumeResult.SUCCESS;
+                };
+        if (Boolean.parseBoolean(app.setting("lite"))) {
+            LiteScenarios.call(LiteScenarios.pushConsumer(app, listener), "subscribeLite", "chat");
+        } else {
+            app.startPushConsumer(listener);
+        }
+        Expect.soon(() -> done.size() >= 5, () -> "only " + done);
+        return done.toString();
     }
 
     /** Sends {@code messages} with a thousand keys. */

@@ -63,10 +63,7 @@ final class LiteScenarios {
                             ? ConsumeResult.SUCCESS
                             : ConsumeResult.FAILURE;
                 };
-        Object builder = builder(app, "newLitePushConsumerBuilder");
-        call(builder, "setMessageListener", listener);
-        Object consumer =
-                call(builder, "build"); // stays open, because closing it waits for its long polls
+        Object consumer = pushConsumer(app, listener);
         call(consumer, "subscribeLite", "a");
         call(consumer, "subscribeLite", "b");
         try (Producer producer = app.producer()) {
@@ -74,6 +71,13 @@ final class LiteScenarios {
         }
         Expect.soon(() -> done.containsAll(List.of("a2", "b1")), () -> "only " + done);
         return byChannel(done).toString();
+    }
+
+    /** It stays open, because closing it waits for its long polls. */
+    static Object pushConsumer(Application app, MessageListener listener) throws Exception {
+        Object builder = builder(app, "newLitePushConsumerBuilder");
+        call(builder, "setMessageListener", listener);
+        return call(builder, "build");
     }
 
     private static void send(Application app, Producer producer, List<String> keys)

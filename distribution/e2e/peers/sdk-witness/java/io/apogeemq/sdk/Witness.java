@@ -39,6 +39,7 @@ public final class Witness {
                     entry("steps", ReceiveScenarios::steps),
                     entry("backlog-push", BacklogScenarios::push),
                     entry("backlog-simple", BacklogScenarios::simple),
+ entry("in-turn", BacklogScenarios::inTurn),
  entry("fill", BacklogScenarios::fill),
  entry("drain", BacklogScenarios::drain),
                     entry("priorities", ReceiveScenarios::priorities),

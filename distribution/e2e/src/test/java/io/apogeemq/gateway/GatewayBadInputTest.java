@@ -348,7 +348,7 @@ class GatewayBadInputTest {
     }
 
     @Test
-    void everyCallNamesItsClientAndAConnectionHasNotTooMany() {
+    void everyCallNamesItsClientAndAConnectionHasNotTooMany() throws InterruptedException {
         Metadata.Key<String> id = Stubs.key("x-mq-client-id");
         client.headers.discardAll(id);
         assertCode(Code.CLIENT_ID_REQUIRED, client.heartbeat());
@@ -356,7 +356,9 @@ class GatewayBadInputTest {
         for (int i = 0; i <= 256; i++) {
             client.headers.discardAll(id);
             client.headers.put(id, "client-" + i);
-            assertCode(i < 256 ? Code.MESSAGE_CORRUPTED : Code.TOO_MANY_REQUESTS, client.trySend());
+            assertCode(
+                    i < 256 ? Code.OK : Code.TOO_MANY_REQUESTS,
+                    client.asProducer("Absent").next().getStatus());
         }
     }
 

@@ -1,7 +1,9 @@
 package io.apogeemq.remoting.command;
 
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The table of all that servers do differently for a client, by its language and with the reason.
@@ -73,6 +75,9 @@ public enum ClientQuirk {
     /** It reads a retry policy only as a list of whole seconds, so it gets every policy as such a list, rounded up. */
     SDK_READS_RETRIES_AS_LIST(LanguageCode.PYTHON),
 
+    /** It waits a second for every retry of an exponential policy, and skips the first delay of a list. So it gets a list with that delay twice. */
+    SDK_SKIPS_FIRST_DELAY(LanguageCode.CPP),
+
     /** It reads only exponential retry policies, so it gets the one that is closest to a list. */
     SDK_READS_RETRIES_AS_CURVE(LanguageCode.NODE_JS),
 
@@ -91,8 +96,35 @@ public enum ClientQuirk {
     /** It unpacks the bodies of remoting producers, so it gets those that are too large for the gateway to unpack. */
     SDK_UNPACKS_BODIES(LanguageCode.JAVA, LanguageCode.GO),
 
+    /** It unpacks only zlib and gzip, so such a body in another format becomes a dead letter. */
+    SDK_UNPACKS_ONLY_ZLIB(LanguageCode.GO),
+
     /** Its start fails if its settings are refused, so it hears of a missing group then. Others might wait for ever. */
     SDK_REPORTS_REFUSED_SETTINGS(LanguageCode.JAVA),
+
+    /** From version 5.1.4 on, its start fails too if its settings are refused. Version 5.1.3 calls itself 5.0.1-rc1, and would hang. */
+    SDK_REPORTS_REFUSED_SETTINGS_IF_NEW(LanguageCode.GO, "5.1.4+"),
+
+    /** A test shows that its orderly push consumer works through a batch in turn, also after a failure. All others get one message a receive. */
+    SDK_CONSUMES_BATCH_IN_TURN(LanguageCode.JAVA, LanguageCode.PYTHON, LanguageCode.NODE_JS),
+
+    /** A test shows the same for its lite push consumer in an orderly group. All other lite push consumers get one message a receive. */
+    SDK_CONSUMES_LITE_BATCH_IN_TURN(LanguageCode.JAVA, LanguageCode.PYTHON, LanguageCode.NODE_JS),
+
+    /** Its push consumer repeats a refused change of the invisible time for ever. So it gets no refusal for a lease that is gone. */
+    SDK_REPEATS_REFUSED_CHANGE(LanguageCode.GO),
+
+    /**
+     * Any error for its answer to a check of a transaction ends its process, so it gets none. It does not say that it
+     * answers a check, so the id of a check has a mark.
+     */
+    SDK_DIES_OF_REFUSED_CHECK(LanguageCode.DOTNET),
+
+    /**
+     * It announces no termination, and its connection outlives its clients. So a client has left when it has ended its
+     * telemetry stream and has no open call.
+     */
+    SDK_LEAVES_SILENTLY(LanguageCode.CPP),
 
     /** It shows the id of a check to the application, so it gets no mark in that id when its rollback does not count. */
     SDK_SHOWS_ID_OF_CHECK(LanguageCode.RUST),
@@ -100,18 +132,24 @@ public enum ClientQuirk {
     /** It may receive on a connection that has not seen its settings. There it gets ordered messages one at a time. */
     SDK_RECEIVES_APART_FROM_SETTINGS(LanguageCode.NODE_JS, LanguageCode.DOTNET, LanguageCode.RUST);
 
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
+
     private final Set<LanguageCode> languages;
-    private final String onlyVersion; // empty: all
+    private final String versions; // empty: all
 
     ClientQuirk(LanguageCode first, LanguageCode... others) {
         this.languages = EnumSet.of(first, others);
-        this.onlyVersion = "";
+        this.versions = "";
     }
 
-    /** For a remedy that would harm a release without the fault. */
-    ClientQuirk(LanguageCode language, String onlyVersion) {
+    /**
+     * For a remedy that would harm the other releases.
+     *
+     * @param versions one version; with a plus behind it also all later ones
+     */
+    ClientQuirk(LanguageCode language, String versions) {
         this.languages = EnumSet.of(language);
-        this.onlyVersion = onlyVersion;
+        this.versions = versions;
     }
 
     /** Whether the client of this language has the quirk. */
@@ -121,6 +159,18 @@ public enum ClientQuirk {
 
     /** Whether this release of a client has the quirk. */
     public boolean appliesTo(LanguageCode language, String version) {
-        return appliesTo(language) && (onlyVersion.isEmpty() || onlyVersion.equals(version));
+        return appliesTo(language)
+                && (versions.isEmpty()
+                        || versions.equals(version)
+                        || (versions.endsWith("+")
+                                && Arrays.compare(numbersOf(version), numbersOf(versions)) >= 0));
+    }
+
+    private static int[] numbersOf(String version) {
+        return NUMBER.matcher(version)
+                .results()
+                .limit(3)
+                .mapToInt(it -> Integer.parseInt(it.group()))
+                .toArray();
     }
 }

@@ -1,10 +1,12 @@
 package io.apogeemq.grpc.call;
 
+import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.TelemetryCommand;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.grpc.cluster.BrokerConnections;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.ClientQuirk;
 import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.pop.NotificationRequestHeader;
@@ -18,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -39,6 +42,9 @@ public final class Client {
 
     private static final int BYTES_OF_CONNECTIONS = 4096;
     private static final int BYTES_OF_A_NAME = 512;
+
+    /** A client that only lost its stream has opened another by then. */
+    private static final int NEW_STREAM_SECONDS = 3;
 
     private final String id;
     private final Peer.Key key;
@@ -66,6 +72,9 @@ public final class Client {
     private Forwarded lastAccepted;
     private int turn = ThreadLocalRandom.current().nextInt();
     private int silentSweeps;
+    private int openCalls;
+    private boolean isPushing;
+    private boolean mayHaveLeft;
     private boolean isClosed;
 
     Client(String id, Sdk sdk, Forwarded identity, Peer peer, Peers.Connector connector) {
@@ -149,6 +158,19 @@ public final class Client {
         isLite = Optional.of(isLiteConsumer);
     }
 
+    /** Whether it has shown this gateway that it is a push consumer. */
+    public boolean isPushing() {
+        return isPushing;
+    }
+
+    public void markPushing() {
+        isPushing = true;
+    }
+
+    public void noteType(ClientType type) {
+        isPushing |= type == ClientType.PUSH_CONSUMER || type == ClientType.LITE_PUSH_CONSUMER;
+    }
+
     /** Whether all its settings have told it to consume in order; empty if they went to another gateway. */
     public Optional<Boolean> isFifo() {
         return isFifo;
@@ -206,13 +228,23 @@ public final class Client {
     /** If this gateway stops: has the master answer the pops that wait, and renew the held leases. */
     public void moveFrom(Lender master) {
         if (peer.all().isStopping()) {
-            var header = NotificationRequestHeader.moving(master.group(), master.topic());
-            new Call(peer, this, lastAccepted, MethodType.UNARY, null)
-                    .ask(
-                            master.address(),
-                            Request.repeatable(RequestCode.NOTIFICATION, header),
-                            answer -> null);
+            renewAt(master);
         }
+    }
+
+    private void renewAt(Lender master) {
+        var header = NotificationRequestHeader.moving(master.group(), master.topic());
+        new Call(peer, this, lastAccepted, MethodType.UNARY, null)
+                .ask(
+                        master.address(),
+                        Request.repeatable(RequestCode.NOTIFICATION, header),
+                        answer -> null);
+    }
+
+    /** Closes a client that has not said that it leaves. Its listeners may still work, so their leases get their whole time. */
+    void evict() {
+        lenders.forEach(this::renewAt);
+        close();
     }
 
     public Optional<Commands> commands() {
@@ -229,7 +261,27 @@ public final class Client {
         commands = commands.filter(attached -> !attached.equals(stream));
         if (commands.isEmpty()) {
             peer.all().withStream.remove(key, this);
+            if (sdk.has(ClientQuirk.SDK_LEAVES_SILENTLY) && !mayHaveLeft) {
+                mayHaveLeft = true;
+                closeOnceIdle();
+            }
         }
+    }
+
+    private void closeOnceIdle() {
+        peer.ioThread()
+                .schedule(
+                        () -> {
+                            if (isClosed || commands.isPresent()) {
+                                mayHaveLeft = false;
+                            } else if (isIdle()) {
+                                evict();
+                            } else {
+                                closeOnceIdle();
+                            }
+                        },
+                        NEW_STREAM_SECONDS,
+                        TimeUnit.SECONDS);
     }
 
     /** The same client on another connection, if only that one has a telemetry stream. Its thread may differ. */
@@ -312,8 +364,18 @@ public final class Client {
         charge.remove(BYTES_OF_A_NAME);
     }
 
-    void markActive() {
+    void beginCall() {
         silentSweeps = 0;
+        openCalls++;
+    }
+
+    void endCall() {
+        openCalls--;
+    }
+
+    /** Whether it has neither a stream nor another call. */
+    boolean isIdle() {
+        return openCalls == 0;
     }
 
     void closeIfIdle() {

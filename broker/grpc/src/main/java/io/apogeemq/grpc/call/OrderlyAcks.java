@@ -60,7 +60,7 @@ public final class OrderlyAcks {
                 && known.startOffset == receipt.startOffset()) {
             return known;
         }
-        if (known == null && !makeRoom()) {
+        if (known == null ? !makeRoom() : receipt.popTime() < known.popTime) {
             return null;
         }
         var next = new OfPop(receipt);

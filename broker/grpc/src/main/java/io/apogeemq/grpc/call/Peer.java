@@ -14,9 +14,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -36,7 +38,8 @@ final class Peer {
     private final Peers shared;
     private final Account account; // by address: only a master can tell whether a user is genuine
     private final Identities identities;
-    private final Map<Key, Client> clients = new HashMap<>();
+    private final Map<Key, Client> clients =
+            new LinkedHashMap<>(16, 0.75f, true); // the last caller is last
     private CompletableFuture<?> lastWork = CompletableFuture.completedFuture(null);
 
     private Uploads uploads; // null before the first call
@@ -66,7 +69,7 @@ final class Peer {
         return identities.of(headers);
     }
 
-    /** The client that makes a call, which is added if it is new. */
+    /** The client that makes a call, which is added if it is new. The caller must {@link Client#endCall}. */
     Client client(Metadata headers, Forwarded identity) {
         String id = headers.get(Identities.CLIENT_ID);
         if (id == null || id.isBlank() || id.length() > MAX_ID_CHARS) {
@@ -79,18 +82,28 @@ final class Peer {
         Key key = new Key(id, identity.accessKey());
         Client client = clients.get(key);
         if (client == null) {
-            if (clients.size() == MAX_CLIENTS) {
+            if (clients.size() == MAX_CLIENTS && !makeRoom()) {
                 throw new Refusal(
                         Code.TOO_MANY_REQUESTS,
                         "a connection carries at most "
                                 + MAX_CLIENTS
-                                + " clients: open another one");
+                                + " clients with open calls: open another one");
             }
             client = new Client(id, Sdk.of(headers), identity, this, shared.connector);
             clients.put(key, client);
         }
-        client.markActive();
+        client.beginCall();
         return client;
+    }
+
+    /** Not all SDKs say when a client ends. One that holds no leases goes first. */
+    private boolean makeRoom() {
+        Optional<Client> idle =
+                clients.values().stream()
+                        .filter(Client::isIdle)
+                        .min(Comparator.comparing(it -> !it.lenders().isEmpty()));
+        idle.ifPresent(Client::evict);
+        return idle.isPresent();
     }
 
     void remove(Client client) {

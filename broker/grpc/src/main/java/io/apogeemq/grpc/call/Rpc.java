@@ -137,6 +137,7 @@ final class Rpc<Q, R> extends ServerCall.Listener<InputStream> implements Respon
         peer.addUnwanted(-unwantedBytes);
         if (call != null) {
             call.markOver();
+            call.client().endCall();
             try {
                 if (handler != null) {
                     handler.onEnd(isDelivered);

@@ -56,6 +56,7 @@ public final class Registration {
         Client client = call.client();
         call.charge().add(client.bytes()); // masters are told all of it
         client.streamRecovery().noteHeartbeat();
+        client.noteType(request.getClientType());
         Optional<ConsumerData> consumer = client.consuming();
         if (consumer.isEmpty() && !request.getGroup().getName().isEmpty()) {
             consumer =

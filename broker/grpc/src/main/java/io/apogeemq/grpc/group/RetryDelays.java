@@ -44,6 +44,9 @@ public final class RetryDelays {
         RetryPolicy.Builder told = RetryPolicy.newBuilder().setMaxAttempts(retries + 1);
         if (sdk.has(ClientQuirk.SDK_READS_RETRIES_AS_LIST)) {
             told.setCustomizedBackoff(list(policy, 1000));
+        } else if (sdk.has(ClientQuirk.SDK_SKIPS_FIRST_DELAY)) {
+            CustomizedBackoff own = list(policy, 1);
+            told.setCustomizedBackoff(own.toBuilder().addNext(0, own.getNext(0)));
         } else if (policy instanceof GroupRetryPolicy.Exponential growing) {
             told.setExponentialBackoff(exponential(curveOf(growing), sdk));
         } else if (sdk.has(ClientQuirk.SDK_READS_RETRIES_AS_CURVE)) {
@@ -57,7 +60,8 @@ public final class RetryDelays {
     /** Whether the SDK may have got delays that only come close to those of its group. */
     public static boolean areInexactFor(Sdk sdk) {
         return sdk.has(ClientQuirk.SDK_READS_RETRIES_AS_LIST)
-                || sdk.has(ClientQuirk.SDK_READS_RETRIES_AS_CURVE);
+                || sdk.has(ClientQuirk.SDK_READS_RETRIES_AS_CURVE)
+                || sdk.has(ClientQuirk.SDK_SKIPS_FIRST_DELAY);
     }
 
     /** The exact delay after a failed attempt. The first attempt is 1. */

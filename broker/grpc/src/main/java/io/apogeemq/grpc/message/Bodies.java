@@ -34,8 +34,7 @@ public final class Bodies {
     /** The plain body; at once if it is small, else from another thread. */
     public static CompletableFuture<ByteString> unpack(
             Client client, ByteString packed, int maxBytes) {
-        int magic = magic(packed);
-        if (packed.size() <= SMALL_BYTES && magic != ZSTD_MAGIC && magic != LZ4_MAGIC) {
+        if (packed.size() <= SMALL_BYTES && isDeflated(packed)) {
             int limit = Math.min(SMALL_BYTES, maxBytes);
             try (InputStream in = open(packed)) {
                 byte[] plain = in.readNBytes(limit + 1);
@@ -48,6 +47,12 @@ public final class Bodies {
             }
         }
         return client.elsewhere(() -> unpack(packed, maxBytes));
+    }
+
+    /** Whether a compressed body is zlib or gzip. */
+    public static boolean isDeflated(ByteString packed) {
+        int magic = magic(packed);
+        return magic != ZSTD_MAGIC && magic != LZ4_MAGIC;
     }
 
     /** Blocks for as long as it takes to unpack {@code maxBytes} twice. */

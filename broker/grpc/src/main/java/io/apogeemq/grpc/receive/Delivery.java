@@ -4,6 +4,7 @@ import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.ReceiveMessageResponse;
 import apache.rocketmq.v2.SystemProperties;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.grpc.call.Call;
@@ -12,6 +13,7 @@ import io.apogeemq.grpc.call.Responses;
 import io.apogeemq.grpc.call.Sdk;
 import io.apogeemq.grpc.cluster.Target;
 import io.apogeemq.grpc.group.RetryDelays;
+import io.apogeemq.grpc.message.Bodies;
 import io.apogeemq.grpc.message.DeliveredMessages;
 import io.apogeemq.grpc.message.Times;
 import io.apogeemq.grpc.status.Refusal;
@@ -196,6 +198,12 @@ final class Delivery {
                     || !sdk.has(ClientQuirk.SDK_UNPACKS_BODIES)) {
                 throw refusal;
             }
+            if (sdk.has(ClientQuirk.SDK_UNPACKS_ONLY_ZLIB)
+                    && !Bodies.isDeflated(UnsafeByteOperations.unsafeWrap(next.message().body()))) {
+                throw new Refusal(
+                        Code.MESSAGE_BODY_TOO_LARGE,
+                        "the body is too large for the gateway to unpack, and the consumer's SDK reads neither ZSTD nor LZ4: send less, or compress it with ZLIB");
+            }
             builder.setMessage(DeliveredMessages.packed(next.message(), pop.topic(), system));
         }
         if (!next.liteTopic().isEmpty()) { // offset options count in the channel
@@ -228,7 +236,8 @@ final class Delivery {
         if (pop.topic().getName().equals(GroupName.deadLetterTopic(pop.group()))) {
             leases().ack(handle(unreadable)); // a copy would come again, without end
         } else {
-            leases().deadLetter(handle(unreadable), unreadable.message().msgId());
+            leases().deadLetter(
+                            handle(unreadable), unreadable.message().msgId(), reason.getMessage());
         }
     }
 

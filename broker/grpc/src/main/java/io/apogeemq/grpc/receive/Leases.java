@@ -47,10 +47,7 @@ record Leases(Call call, String group, String topic) {
         Receipt receipt = handle.receipt();
         CommandHeader first =
                 handle.around(AckMessageRequestHeader.of(group, topic, receipt, true), false);
-        OrderlyAcks.OfPop ofPop =
-                handle.liteTopic().isEmpty()
-                        ? call.client().orderlyAcks().ofOrNull(group, topic, receipt)
-                        : null;
+        OrderlyAcks.OfPop ofPop = acksOrNull(handle);
         return send(
                 receipt,
                 target -> {
@@ -91,13 +88,29 @@ record Leases(Call call, String group, String topic) {
                         isGivenBack);
         return send(
                 receipt,
-                Request.repeatable(
-                        RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
-                        handle.around(header, isGivenBack)),
+                changing(handle, header, isGivenBack),
                 answer ->
                         handle.with(
                                 receipt.after(
                                         ChangeInvisibleTimeResponseHeader.read(answer.fields()))));
+    }
+
+    private Request changing(ReceiptHandle handle, CommandHeader plain, boolean isGivenBack) {
+        CommandHeader header = handle.around(plain, isGivenBack);
+        OrderlyAcks.OfPop ofPop = acksOrNull(handle);
+        long earlier = ofPop == null ? 0 : ofPop.bits();
+        return Request.repeatable(
+                RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
+                out -> {
+                    header.write(out);
+                    FurtherAcks.write(out, earlier, false);
+                });
+    }
+
+    private OrderlyAcks.OfPop acksOrNull(ReceiptHandle handle) {
+        return handle.liteTopic().isEmpty()
+                ? call.client().orderlyAcks().ofOrNull(group, topic, handle.receipt())
+                : null;
     }
 
     /**
@@ -105,11 +118,11 @@ record Leases(Call call, String group, String topic) {
      * The client may have left, so this first takes the connection of the pop.
      */
     void giveBack(Target master, ReceiptHandle handle) {
-        var header =
-                handle.around(
+        Request request =
+                changing(
+                        handle,
                         ChangeInvisibleTimeRequestHeader.givingBack(group, topic, handle.receipt()),
                         true);
-        var request = Request.repeatable(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, header);
         call.ask(master.address(), request, PassedOn::isTurnedAway)
                 .whenComplete(
                         (isTurnedAway, failure) -> {
@@ -123,9 +136,14 @@ record Leases(Call call, String group, String topic) {
         lost.receipts().forEach(it -> giveBack(lost.master(), new ReceiptHandle(it, "", 0, 0)));
     }
 
-    /** Copies a message to the group's dead letters, and then acknowledges it. */
-    CompletableFuture<Void> deadLetter(ReceiptHandle handle, String messageId) {
-        var header =
+    /**
+     * Copies a message to the group's dead letters, and then acknowledges it.
+     *
+     * @param whyUndeliverable empty if a consumer has given it up
+     */
+    CompletableFuture<Void> deadLetter(
+            ReceiptHandle handle, String messageId, String whyUndeliverable) {
+        var plain =
                 new ConsumerSendMsgBackRequestHeader(
                         handle.physicalOffset(),
                         group,
@@ -134,6 +152,12 @@ record Leases(Call call, String group, String topic) {
                         topic,
                         false,
                         -1);
+        CommandHeader header =
+                out -> {
+                    plain.write(out);
+                    out.putUnlessEmpty(
+                            ConsumerSendMsgBackRequestHeader.UNDELIVERABLE, whyUndeliverable);
+                };
         // The change refuses a receipt that holds no message, which a copy would not.
         return change(handle, Duration.ofMinutes(1).toMillis(), false)
                 .thenCompose(

@@ -1,6 +1,7 @@
 package io.apogeemq.grpc.receive;
 
 import apache.rocketmq.v2.Code;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.grpc.call.Call;
 import io.apogeemq.grpc.call.Request;
 import io.apogeemq.grpc.cluster.Destination;
@@ -22,7 +23,11 @@ import java.util.function.Consumer;
  * @param take gets each answer, and returns whether it had messages
  */
 record LiteSearch(
-        Call call, Pop pop, Consumer<Target> onAsk, BiPredicate<Target, RemotingCommand> take) {
+        Call call,
+        Pop pop,
+        SubscriptionGroupConfig group,
+        Consumer<Target> onAsk,
+        BiPredicate<Target, RemotingCommand> take) {
     /** How long a simple consumer waits at one master of several. */
     private static final long TURN_MILLIS = 200;
 
@@ -67,6 +72,7 @@ record LiteSearch(
     private Request request(Target master, long waitMillis, boolean maySubscribe) {
         onAsk.accept(master);
         return pop.liteRequest(
+                group,
                 call.client().id(),
                 maySubscribe && call.client().liteTopics().isComplete(),
                 Math.min(waitMillis, pop.waitLeftMillis()),

@@ -10,6 +10,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.grpc.call.Client;
 import io.apogeemq.grpc.call.Request;
+import io.apogeemq.grpc.call.Sdk;
 import io.apogeemq.grpc.call.Starts;
 import io.apogeemq.grpc.group.Subscriptions;
 import io.apogeemq.grpc.message.Times;
@@ -42,6 +43,7 @@ record Pop(
         long invisibleMillis,
         boolean isHeld,
         boolean isConcurrent,
+        Sdk sdk,
         long waitEndNanos,
         String attemptId,
         Starts starts) {
@@ -90,6 +92,7 @@ record Pop(
                 request.getAutoRenew(),
                 !client.isFifo()
                         .orElse(!client.sdk().has(ClientQuirk.SDK_RECEIVES_APART_FROM_SETTINGS)),
+                client.sdk(),
                 System.nanoTime()
                         + TimeUnit.MILLISECONDS.toNanos(Math.min(waitMillis, MAX_WAIT_MILLIS)),
                 request.getAttemptId(),
@@ -105,8 +108,11 @@ record Pop(
     Request request(SubscriptionGroupConfig config, long waitLeftMillis, long callLeftMillis) {
         boolean isOrderly = config.consumeMessageOrderly();
         // A FIFO push consumer works through a batch in turn, so one key would hold up the others.
-        // One that started before its group became orderly would consume a batch all at once.
-        boolean isSingle = isOrderly && isHeld && (KeyOrder.isSet(config) || isConcurrent);
+        boolean isSingle =
+                isOrderly
+                        && isHeld
+                        && (KeyOrder.isSet(config)
+                                || !takesInTurn(ClientQuirk.SDK_CONSUMES_BATCH_IN_TURN));
         var header =
                 new PopMessageRequestHeader(
                         group,
@@ -128,6 +134,11 @@ record Pop(
                 ByteString.EMPTY,
                 true,
                 GRACE_MILLIS);
+    }
+
+    /** One that started before its group became orderly would consume a batch all at once. */
+    private boolean takesInTurn(ClientQuirk ofItsKind) {
+        return !isConcurrent && sdk.has(ofItsKind);
     }
 
     /** Waits until {@link #request} may find a message. */
@@ -159,13 +170,20 @@ record Pop(
 
     /** The request for the channels of a lite consumer. */
     Request liteRequest(
-            String clientId, boolean reportUnsubscribed, long waitLeftMillis, long callLeftMillis) {
+            SubscriptionGroupConfig config,
+            String clientId,
+            boolean reportUnsubscribed,
+            long waitLeftMillis,
+            long callLeftMillis) {
+        boolean isInTurn =
+                config.consumeMessageOrderly()
+                        && takesInTurn(ClientQuirk.SDK_CONSUMES_LITE_BATCH_IN_TURN);
         var header =
                 new PopLiteRequestHeader(
                         clientId,
                         group,
                         topic.getName(),
-                        maxMessages,
+                        isHeld && !isInTurn ? 1 : maxMessages,
                         invisibleMillis,
                         Math.max(0, Math.min(waitLeftMillis, callLeftMillis - MARGIN_MILLIS)),
                         System.currentTimeMillis(),

@@ -65,6 +65,9 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
     @Override
     public void onRequest(ReceiveMessageRequest request) {
         pop = Pop.of(request, call.client());
+        if (pop.isHeld()) {
+            call.client().markPushing();
+        }
         call.client().addWaiting(endWait);
         call.keepMemoryFor(receive()).whenComplete((done, failure) -> afterPops(failure));
     }
@@ -96,7 +99,8 @@ public final class Receive implements StreamHandler<ReceiveMessageRequest> {
             return noteStart(group).thenCompose(done -> popQueues(group));
         }
         var search =
-                new LiteSearch(call, pop, to -> asked = to, (from, it) -> take(from, it, true));
+                new LiteSearch(
+                        call, pop, group, to -> asked = to, (from, it) -> take(from, it, true));
         return call.route(topic()).thenCompose(search::start).thenAccept(isFound -> {});
     }
 

@@ -18,6 +18,7 @@ import io.apogeemq.grpc.message.Times;
 import io.apogeemq.grpc.status.Names;
 import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.remoting.command.ClientQuirk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -95,6 +96,9 @@ public final class Settlements {
         } catch (Refusal e) {
             changed = CompletableFuture.failedFuture(e);
         }
+        if (call.client().sdk().has(ClientQuirk.SDK_REPEATS_REFUSED_CHANGE)) {
+            changed = unlessGone(call, changed, handle);
+        }
         // Java's SDK keeps the handle of the response whatever its status is.
         return changed.handle(
                 (renewed, failure) ->
@@ -105,6 +109,25 @@ public final class Settlements {
                                 : response.setStatus(Statuses.refusal(failure).status())
                                         .setReceiptHandle(request.getReceiptHandle())
                                         .build());
+    }
+
+    /**
+     * Hides from a push consumer that its lease is gone, since it would repeat the request for ever. The message comes
+     * again, or was skipped or deleted on purpose.
+     */
+    private static <T> CompletableFuture<T> unlessGone(
+            Call call, CompletableFuture<T> request, T instead) {
+        return request.exceptionally(
+                failure -> {
+                    Refusal refusal = Statuses.refusal(failure);
+                    boolean isGone =
+                            refusal.code() == Code.INVALID_RECEIPT_HANDLE
+                                    || refusal.code() == Code.TOPIC_NOT_FOUND;
+                    if (isGone && call.client().isPushing()) {
+                        return instead;
+                    }
+                    throw refusal;
+                });
     }
 
     /** What the client asks for, unless that only comes close to its group's policy. */
@@ -122,8 +145,10 @@ public final class Settlements {
     /** Handles ForwardMessageToDeadLetterQueue. */
     public static CompletableFuture<ForwardMessageToDeadLetterQueueResponse> deadLetter(
             Call call, ForwardMessageToDeadLetterQueueRequest request) {
-        return new Leases(call, Names.group(request.getGroup()), Names.topic(request.getTopic()))
-                .deadLetter(ReceiptHandle.parse(request.getReceiptHandle()), request.getMessageId())
+        var leases =
+                new Leases(call, Names.group(request.getGroup()), Names.topic(request.getTopic()));
+        ReceiptHandle handle = ReceiptHandle.parse(request.getReceiptHandle());
+        return unlessGone(call, leases.deadLetter(handle, request.getMessageId(), ""), null)
                 .thenApply(
                         done ->
                                 ForwardMessageToDeadLetterQueueResponse.newBuilder()

@@ -14,6 +14,7 @@ import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.command.ClientQuirk;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.send.RecallHandle;
 import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
@@ -23,11 +24,28 @@ import java.util.concurrent.CompletableFuture;
 
 /** What a producer decides about a message that waits at a master: commit, rollback and recall. */
 public final class Decisions {
+    private static final EndTransactionResponse ENDED =
+            EndTransactionResponse.newBuilder().setStatus(Statuses.OK).build();
+
     private Decisions() {}
 
     /** Handles EndTransaction. */
     public static CompletableFuture<EndTransactionResponse> endTransaction(
             Call call, EndTransactionRequest request) {
+        boolean isCheck =
+                request.getSource() == TransactionSource.SOURCE_SERVER_CHECK
+                        || TransactionId.isOfCheck(request.getTransactionId());
+        if (isCheck && call.client().sdk().has(ClientQuirk.SDK_DIES_OF_REFUSED_CHECK)) {
+            // A transaction that stays open is checked again.
+            return CompletableFuture.completedFuture(request)
+                    .thenCompose(it -> end(call, it, true))
+                    .exceptionally(hidden -> ENDED);
+        }
+        return end(call, request, isCheck);
+    }
+
+    private static CompletableFuture<EndTransactionResponse> end(
+            Call call, EndTransactionRequest request, boolean isCheck) {
         String topic = Names.topic(request.getTopic());
         TransactionId id = TransactionId.parse(request.getTransactionId());
         if (request.getMessageId()
@@ -48,7 +66,7 @@ public final class Decisions {
                             case TRANSACTION_RESOLUTION_UNSPECIFIED, UNRECOGNIZED ->
                                     EndTransactionRequestHeader.UNKNOWN;
                         },
-                        request.getSource() == TransactionSource.SOURCE_SERVER_CHECK,
+                        isCheck,
                         request.getMessageId(),
                         TransactionId.markOf(request.getTransactionId()) + request.getMessageId());
         return call.forward(
@@ -60,7 +78,7 @@ public final class Decisions {
                         throw new Refusal(Code.INVALID_TRANSACTION_ID, answer.remark());
                     }
                     Statuses.requireSuccess(answer);
-                    return EndTransactionResponse.newBuilder().setStatus(Statuses.OK).build();
+                    return ENDED;
                 });
     }
 

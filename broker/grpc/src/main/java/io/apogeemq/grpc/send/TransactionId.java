@@ -10,10 +10,12 @@ import io.apogeemq.grpc.status.Refusal;
  * transaction.
  *
  * <pre>
- * text: [commit-only:]physicalOffset-queueOffset-brokerName
+ * text: [commit-only:][+]physicalOffset-queueOffset-brokerName
  * </pre>
  */
 public record TransactionId(String brokerName, long physicalOffset, long queueOffset) {
+    /** Marks the id of a check. Older gateways read it as the sign of the number. */
+    public static final String OF_CHECK = "+";
 
     /** @throws Refusal if it is no such id */
     static TransactionId parse(String text) {
@@ -34,6 +36,10 @@ public record TransactionId(String brokerName, long physicalOffset, long queueOf
     /** The master's mark on the id of a check, which must come back with the answer; usually empty. */
     public static String markOf(String id) {
         return id.startsWith(COMMIT_ONLY) ? COMMIT_ONLY : "";
+    }
+
+    static boolean isOfCheck(String id) {
+        return id.startsWith(COMMIT_ONLY) || id.startsWith(OF_CHECK);
     }
 
     public String text() {

@@ -34,6 +34,13 @@ public class Refusal extends RuntimeException {
         return code == Code.UNAUTHORIZED || code == Code.FORBIDDEN;
     }
 
+    /** Whether the same request may succeed later, with nothing changed. */
+    public boolean mayPass() {
+        return code == Code.TOO_MANY_REQUESTS
+                || code == Code.REQUEST_TIMEOUT
+                || (code.getNumber() >= Code.INTERNAL_ERROR_VALUE && code != Code.NOT_IMPLEMENTED);
+    }
+
     public Status status() {
         return Status.newBuilder().setCode(code).setMessage(getMessage()).build();
     }

@@ -70,9 +70,13 @@ public final class BrokerRequests {
                 new TransactionId(
                         half.brokerName(), half.commitLogOffset(), half.tranStateTableOffset());
         String marked =
-                client.sdk().has(ClientQuirk.SDK_SHOWS_ID_OF_CHECK)
-                        ? id.text()
-                        : TransactionId.markOf(half.transactionId()) + id.text();
+                (client.sdk().has(ClientQuirk.SDK_SHOWS_ID_OF_CHECK)
+                                ? ""
+                                : TransactionId.markOf(half.transactionId()))
+                        + (client.sdk().has(ClientQuirk.SDK_DIES_OF_REFUSED_CHECK)
+                                ? TransactionId.OF_CHECK
+                                : "")
+                        + id.text();
         message(request)
                 .thenAccept(
                         message ->

@@ -94,10 +94,18 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
                         Code.BAD_REQUEST,
                         "the settings name " + topics + " topics; the limit is " + MAX_TOPICS);
             }
+            long bytes = 2L * settings.getSerializedSize() + (long) topics * BYTES_OF_A_TOPIC;
             stream.charge().remove(unansweredBytes);
-            unansweredBytes = 2L * settings.getSerializedSize() + (long) topics * BYTES_OF_A_TOPIC;
-            stream.charge().add(unansweredBytes);
+            unanswered = null;
+            unansweredBytes = 0;
+            try {
+                stream.charge().add(bytes);
+            } catch (Refusal noMemory) {
+                refuseSettings(noMemory);
+                return;
+            }
             unanswered = settings;
+            unansweredBytes = bytes;
             answerNext();
         } else if (command.hasThreadStackTrace()) {
             replied(command.getThreadStackTrace().getNonce(), command);
@@ -130,7 +138,7 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
                             isAnswering = false;
                             stream.charge().remove(bytes);
                             if (failure != null) {
-                                out.refuse(failure);
+                                refuseSettings(Statuses.refusal(failure));
                             } else if (!stream.isOver()) {
                                 isAccepted = true;
                                 client.attach(this);
@@ -144,8 +152,18 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
                         });
     }
 
+    /** Some SDKs repeat their settings, and never open a second stream. They go on with the last answer. */
+    private void refuseSettings(Refusal refusal) {
+        if (isAccepted && refusal.mayPass()) {
+            answerNext();
+        } else {
+            out.refuse(refusal);
+        }
+    }
+
     private CompletableFuture<Settings> answer(Call call, Settings settings) {
         ClientType type = settings.getClientType();
+        client.noteType(type);
         if (type == ClientType.PULL_CONSUMER) {
             throw new Refusal(
                     Code.NOT_IMPLEMENTED,
@@ -235,7 +253,9 @@ public final class Telemetry implements StreamHandler<TelemetryCommand>, Client.
         boolean hasNoGroup =
                 refusal.code() == Code.CONSUMER_GROUP_NOT_FOUND
                         || refusal.code() == Code.ILLEGAL_CONSUMER_GROUP;
-        if (!hasNoGroup || client.sdk().has(ClientQuirk.SDK_REPORTS_REFUSED_SETTINGS)) {
+        if (!hasNoGroup
+                || client.sdk().has(ClientQuirk.SDK_REPORTS_REFUSED_SETTINGS)
+                || client.sdk().has(ClientQuirk.SDK_REPORTS_REFUSED_SETTINGS_IF_NEW)) {
             throw refusal;
         }
         return Registration.atMasters(call, Set.of(), Optional.empty())

@@ -23,6 +23,9 @@ public record ConsumerSendMsgBackRequestHeader(
 
     public static final long BY_LEVEL = -1;
 
+    /** A further field of ours: why a gateway can't deliver the message. */
+    public static final String UNDELIVERABLE = "undeliverable";
+
     public ConsumerSendMsgBackRequestHeader {
         Objects.requireNonNull(group, "group");
         Objects.requireNonNull(originMsgId, "originMsgId");
