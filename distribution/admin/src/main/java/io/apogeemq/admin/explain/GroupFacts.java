@@ -2,8 +2,10 @@ package io.apogeemq.admin.explain;
 
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
 import io.apogeemq.admin.finding.Kind;
+import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
@@ -33,7 +35,7 @@ import java.util.stream.Stream;
  * @param reports of the members that had to be asked, by client id
  * @param stalls the queues that have stood still for longer than the patience
  * @param configs of topics that may need a change, by {@link #key}
- * @param plans of the brokers on which a topic is closed for reading, by broker name
+ * @param plans of the brokers on which a topic has queues that can't be read, by broker name
  * @param refusing the names of the brokers that lack the group, and won't create it
  */
 record GroupFacts(
@@ -79,6 +81,26 @@ record GroupFacts(
             }
             return words.toArray(String[]::new);
         }
+    }
+
+    /**
+     * The finding for queues that an unfinished plan has left as they are. Any other advice would work against the plan.
+     */
+    Optional<Finding.Builder> planned(Placement at, Kind kind, Severity severity) {
+        About about = about(at.broker).inTopic(at.topic);
+        return plans.getOrDefault(about.brokerName(), List.of()).stream()
+                .filter(
+                        it ->
+                                it.topic().equals(at.topic)
+                                        || it.topic().equals(GrowthPlan.WHOLE_BROKER))
+                .min(Comparator.comparing(it -> it.topic().equals(GrowthPlan.WHOLE_BROKER)))
+                .map(
+                        plan ->
+                                Finding.of(kind, severity, about)
+                                        .variant("planned")
+                                        .text("plan", plan.command())
+                                        .position("step", plan.step())
+                                        .command(plan.commandLine().toArray(String[]::new)));
     }
 
     About about() {

@@ -331,7 +331,10 @@ final class GroupSurvey {
             List<BrokerView> brokers, Collection<Asked<Optional<TopicRouteData>>> routes) {
         Set<String> closed =
                 queues(routes)
-                        .filter(it -> !QueuePermission.isReadable(it.perm()))
+                        .filter(
+                                it ->
+                                        !QueuePermission.isReadable(it.perm())
+                                                || it.writeQueueNums() > it.readQueueNums())
                         .map(QueueData::brokerName)
                         .collect(Collectors.toSet());
         Map<String, List<GrowthPlan>> plans = new HashMap<>();

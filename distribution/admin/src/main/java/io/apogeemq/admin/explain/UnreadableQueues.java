@@ -7,6 +7,7 @@ import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection;
 import io.apogeemq.remoting.protocol.route.QueueData;
+import java.util.Optional;
 
 /** Queues beyond {@code readQueueNums} that get messages, or still have some. */
 final class UnreadableQueues implements Check {
@@ -19,6 +20,12 @@ final class UnreadableQueues implements Check {
                     queues.writeQueueNums() > queues.readQueueNums()
                             && QueuePermission.isWritable(queues.perm());
             if (waiting == 0 && !getsMore) {
+                continue;
+            }
+            Optional<Finding.Builder> planned =
+                    group.planned(at, Kind.UNREADABLE_QUEUES, Severity.WARNING);
+            if (planned.isPresent()) {
+                findings.add(planned.get().count("waiting", waiting));
                 continue;
             }
             int inUse =

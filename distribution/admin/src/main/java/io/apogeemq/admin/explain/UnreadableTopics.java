@@ -7,8 +7,6 @@ import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.remoting.protocol.growth.GrowthPlan;
-import java.util.List;
 import java.util.Optional;
 
 /** Topics that do not exist, or that a permission closes. A move closes its topic for a while. */
@@ -39,18 +37,13 @@ final class UnreadableTopics implements Check {
         About about = group.about(broker).inTopic(at.topic());
         long behind = broker.behind(at.topic());
         boolean isClosedEverywhere = group.readableQueues(at.topic()) == 0;
-        Optional<GrowthPlan> plan =
-                group.plans().getOrDefault(about.brokerName(), List.of()).stream()
-                        .filter(it -> it.topic().equals(at.topic()))
-                        .findAny();
-        if (plan.isPresent()) {
-            return Optional.of(
-                    Finding.of(
-                                    Kind.TOPIC_NOT_READABLE,
-                                    isClosedEverywhere ? Severity.WARNING : Severity.NOTE,
-                                    about)
-                            .variant("moving")
-                            .command(plan.get().command(), "-t", at.topic(), "--status"));
+        Optional<Finding.Builder> planned =
+                group.planned(
+                        at,
+                        Kind.TOPIC_NOT_READABLE,
+                        isClosedEverywhere ? Severity.WARNING : Severity.NOTE);
+        if (planned.isPresent()) {
+            return planned;
         }
         boolean isWanted = isClosedEverywhere && !TopicName.isRetry(at.topic());
         if (behind == 0 && !isWanted && !QueuePermission.isWritable(at.queues().perm())) {

@@ -1,6 +1,7 @@
 package io.apogeemq.e2e.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code mqadmin topicExpand}, and what all commands with recorded steps have in common. */
 @Live
@@ -77,6 +80,32 @@ class TopicExpandTest extends TwoBrokerFixture {
         cluster.run(expand + " --ignoreGroup Retired");
         assertEquals(later.subList(2, 4), cluster.consume("G", "Orders"));
         assertEquals(10, cluster.consume("Retired", "Orders").size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-q 4 --keepOrder", "-q 2 -b b --keepOrder"})
+    void anExplanationNamesTheUnfinishedPlanAndNoStepOfIt(String goal) {
+        cluster.runUntil("Step 2", "topicExpand -t Orders " + goal);
+        cluster.send("Orders", 1);
+
+        String explanation =
+                CommandLineRun.in(
+                                Map.of("NAMESRV_ADDR", cluster.nameServers()),
+                                "explainConsumer",
+                                "-g",
+                                "G")
+                        .out();
+
+        assertFalse(explanation.contains("updateTopic"), explanation);
+        String advice =
+                explanation
+                        .lines()
+                        .filter(it -> it.contains("mqadmin topicExpand"))
+                        .findFirst()
+                        .orElseThrow();
+        cluster.consume("G", "Orders");
+        cluster.run(advice.replaceFirst(".*mqadmin ", "").replaceFirst(" -n \\S+", ""));
+        assertEquals(List.of(), cluster.plans("a"));
     }
 
     @Test

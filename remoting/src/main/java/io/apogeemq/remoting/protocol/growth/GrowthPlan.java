@@ -7,6 +7,7 @@ import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -101,6 +102,15 @@ public record GrowthPlan(
         return command.equals(MOVE) && step == MOVED
                 ? List.of(brokers.get(1), brokers.get(0))
                 : brokers;
+    }
+
+    /** The words of the command of mqadmin that goes on with it. */
+    public List<String> commandLine() {
+        List<String> words = new ArrayList<>(List.of(command));
+        words.addAll(
+                topic.equals(WHOLE_BROKER) ? List.of("-b", brokers.get(0)) : List.of("-t", topic));
+        Arrays.stream(note(GOAL).split(" ", -1)).filter(it -> !it.isEmpty()).forEach(words::add);
+        return words;
     }
 
     /** A note that has a list of numbers. Empty if there is no such note. */
