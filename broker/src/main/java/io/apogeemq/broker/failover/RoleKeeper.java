@@ -577,7 +577,9 @@ public final class RoleKeeper implements AutoCloseable {
             resign(
                     now.header().sick().contains(id)
                             ? "this node is too slow for the others"
-                            : "an operator has named another master");
+                            : broker.room().isShort()
+                                    ? "this disk is short of space"
+                                    : "an operator has named another master");
         } else if (!now.header().canReturn()) {
             leadReturn.interrupt();
         } else if (leadReturn.tryBegin(

@@ -111,8 +111,12 @@ final class Candidates {
     }
 
     private boolean mustMasterGo() {
-        return mustHandOver(group.master())
-                || (isTooSick(group.master()) && (sick.isMasterOverdue() || hasMasterYielded()));
+        return mustMasterYield() && (sick.isMasterOverdue() || hasMasterYielded());
+    }
+
+    /** It is asked to hand over first, so that no send fails. */
+    boolean mustMasterYield() {
+        return mustHandOver(group.master()) || isTooSick(group.master());
     }
 
     private boolean hasRoom(long id, Room needed) {

@@ -74,6 +74,11 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     /** The member that an operator has named while its master is asked to yield, by broker name. */
     private final Map<String, Long> named = new ConcurrentHashMap<>();
 
+    /** A master that is short of disk space, and has been asked to hand over. */
+    private record Full(int epoch, Deadline toYield) {}
+
+    private final Map<String, Full> fullMasters = new ConcurrentHashMap<>();
+
     /** Why nobody could be elected, by broker name. */
     private final Map<String, String> withoutMaster = new ConcurrentHashMap<>();
 
@@ -210,6 +215,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 disputes.retain(state);
                 withoutMaster.keySet().retainAll(state.groups().keySet());
                 outcomes.keySet().retainAll(state.groups().keySet());
+                fullMasters.keySet().retainAll(state.groups().keySet());
                 sickNodes.update(state);
                 state.groups().values().forEach(this::replaceFailedMaster);
                 state.groups().values().forEach(this::removeFormerIds);
@@ -242,6 +248,17 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
         if ((group.epoch() == 0 && !hearings.isOnNodes(group))
                 || running.containsKey(group.name())) {
             return; // elsewhere the first election is up to the brokers
+        }
+        if (candidates(group).mustHandOver(group.master())) {
+            fullMasters.compute(
+                    group.name(),
+                    (name, known) ->
+                            known != null && known.epoch == group.epoch()
+                                    ? known
+                                    : new Full(
+                                            group.epoch(), Deadline.after(YIELD_TIMEOUT, clock)));
+        } else {
+            fullMasters.remove(group.name());
         }
         // A known end would wake this loop again and again while nobody can be elected.
         if (group.hasMaster()
@@ -450,7 +467,7 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 candidates.hasPreferred(),
                 candidates.returnsTo().isPresent(),
                 named.getOrDefault(group.name(), group.master()) != group.master()
-                        || candidates.isTooSick(group.master()),
+                        || candidates.mustMasterYield(),
                 candidates.sick(),
                 disputes.canHear(group));
     }
@@ -462,11 +479,14 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
     }
 
     private Candidates candidates(BrokerGroup group) {
+        SickNodes.Members sick = sickNodes.membersOf(group);
+        Full full = fullMasters.get(group.name());
+        boolean isOverdue = full != null && full.epoch == group.epoch() && full.toYield.hasPassed();
         return new Candidates(
                 group,
                 heartbeats,
                 heartbeats.forElection(group, leadingSinceNanos, readUntilNanos),
-                sickNodes.membersOf(group));
+                isOverdue ? sick.withOverdueMaster() : sick);
     }
 
     /** The election that follows from the record, unless the logs say otherwise. */

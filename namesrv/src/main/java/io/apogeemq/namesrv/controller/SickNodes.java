@@ -46,10 +46,14 @@ final class SickNodes {
      * The members of one replica set that are on sick nodes.
      *
      * @param hung those of them whose writes hang
-     * @param isMasterOverdue whether the master is among them, and is replaced without its consent
+     * @param isMasterOverdue whether the master is among them or short of disk space, and is replaced without its consent
      */
     record Members(Set<Long> ids, Set<Long> hung, boolean isMasterOverdue) {
         static final Members NONE = new Members(Set.of(), Set.of(), false);
+
+        Members withOverdueMaster() {
+            return new Members(ids, hung, true);
+        }
     }
 
     private record Verdict(boolean hangs, Deadline toYield) {}

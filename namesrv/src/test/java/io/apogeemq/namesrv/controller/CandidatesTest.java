@@ -45,6 +45,10 @@ class CandidatesTest {
         assertEquals(1, elect());
 
         report(3, 8, Condition.READY, Room.AMPLE);
+        assertTrue(candidates().mustMasterYield());
+        assertEquals(1, elect()); // it has time for that
+
+        sick = sick.withOverdueMaster();
         assertEquals(3, elect());
         assertEquals(Set.of(1L, 2L, 3L), group().inSync());
         assertEquals(Set.of(1L), candidates().absent());
@@ -67,6 +71,7 @@ class CandidatesTest {
 
     @Test
     void aMasterThatIsStuckHandsOverToAnyMemberBelowItsLimit() {
+        sick = sick.withOverdueMaster();
         report(1, 9, Condition.READY, Room.STUCK);
         report(2, 9, Condition.READY, Room.SHORT);
         assertEquals(1, elect());

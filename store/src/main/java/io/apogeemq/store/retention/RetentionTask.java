@@ -474,10 +474,15 @@ public final class RetentionTask implements AutoCloseable {
                         ? DiskRoom.STUCK
                         : DiskRoom.of(
                                 situation.fullest(),
+                                (double) fileBytes(oldest) / Math.max(1, logDisk.totalBytes()),
                                 guard.isRefusing(),
                                 !harmless.isEmpty() && !free.isEmpty(),
                                 now);
         return role == endedRoles.get() ? free : List.of(); // or it may have missed a holder
+    }
+
+    private static long fileBytes(List<RetentionPlan.LogFile> oldest) {
+        return oldest.isEmpty() ? 0 : oldest.get(0).endOffset() - oldest.get(0).firstOffset();
     }
 
     private RetentionPlan.LogFile agelessUnlessKnown(RetentionPlan.LogFile file) {
@@ -576,12 +581,14 @@ public final class RetentionTask implements AutoCloseable {
                         : Map.of();
         MappedFile file = commitLog.deleteFirst();
         deadLetters.warnOfLossSince(before);
+        Long last = lastTimestamps.remove(file.firstOffset());
         log.info(
                 "log file deleted file={} why={} lastMessage={}",
                 file.path(),
                 removal.why(),
-                Instant.ofEpochMilli(removal.file().lastStoreTimestamp()));
-        lastTimestamps.remove(file.firstOffset());
+                last == null || last == RetentionPlan.UNKNOWN_TIME
+                        ? "unknown"
+                        : Instant.ofEpochMilli(last));
         stillMapped.add(file);
         derivedIsDue = true;
         deletedInRound++;

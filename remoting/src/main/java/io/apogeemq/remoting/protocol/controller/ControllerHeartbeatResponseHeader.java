@@ -13,7 +13,7 @@ import java.util.Set;
  * @param uncleanCandidates members that the controller may elect even if they are not in sync
  * @param hasPreferred whether a member has the setting {@code preferredMaster}
  * @param canReturn whether that member would be elected if the master yielded now
- * @param mustYield whether the master is sick, or an operator has named another. A successor is elected when it has yielded
+ * @param mustYield whether the master is sick or short of disk space, or an operator has named another. A successor is elected when it has yielded
  * @param sick members on sick nodes
  * @param hearsDisputes whether the logs would decide if a member disputed this master
  */
