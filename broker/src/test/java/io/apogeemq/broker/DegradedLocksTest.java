@@ -76,7 +76,14 @@ class DegradedLocksTest {
         try (MessageStore store = StoreFixture.open(StoreFixture.config(directory))) {
             CompletableFuture<Integer> answer = new CompletableFuture<>();
 
-            new LockJournal(new QueueLocks(Clock.SYSTEM), store, host, policy)
+            new LockJournal(
+                            new QueueLocks(Clock.SYSTEM),
+                            store,
+                            host,
+                            policy,
+                            () -> false,
+                            timer,
+                            Clock.SYSTEM)
                     .locked(
                             new LockBatchRequestBody("G", "first", QUEUES, false),
                             new CodeReply(answer::complete),
@@ -85,7 +92,8 @@ class DegradedLocksTest {
             assertEquals(code, BrokerFixture.get(answer), trouble);
             QueueLocks ofSuccessor = new QueueLocks(Clock.SYSTEM);
             BrokerFixture.get(store.dispatched().reach(store.offsets().max()));
-            new LockJournal(ofSuccessor, store, host, policy).start(Runnable::run);
+            new LockJournal(ofSuccessor, store, host, policy, () -> false, timer, Clock.SYSTEM)
+                    .start(Runnable::run);
             assertEquals(List.of(), ofSuccessor.lock("G", "second", QUEUES, Account.UNLIMITED));
         }
     }
@@ -105,11 +113,19 @@ class DegradedLocksTest {
         HostAddress host = HostAddress.of(new byte[4], 1);
         var first = new LockBatchRequestBody("G", "first", QUEUES, false);
         try (MessageStore store = StoreFixture.open(StoreFixture.config(directory))) {
-            new LockJournal(new QueueLocks(Clock.SYSTEM), store, host, policy)
+            new LockJournal(
+                            new QueueLocks(Clock.SYSTEM),
+                            store,
+                            host,
+                            policy,
+                            () -> false,
+                            timer,
+                            Clock.SYSTEM)
                     .locked(first, new CodeReply(code -> {}), AckPolicy.Answers.PLAIN::safe);
             BrokerFixture.get(store.dispatched().reach(store.offsets().max()));
             var locks = new QueueLocks(Clock.SYSTEM);
-            var successor = new LockJournal(locks, store, host, policy);
+            var successor =
+                    new LockJournal(locks, store, host, policy, () -> false, timer, Clock.SYSTEM);
             var restoring = new CompletableFuture<Runnable>();
             successor.start(restoring::complete);
 

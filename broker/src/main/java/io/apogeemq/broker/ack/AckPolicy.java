@@ -163,9 +163,21 @@ public final class AckPolicy {
         }
     }
 
-    /** See {@link Replicas#hasSuccessors}. */
-    public boolean hasSuccessors() {
-        return replicas.hasSuccessors();
+    /** The policy for a request whose client has said that it waits long. It answers within this time, whatever is configured. */
+    public AckPolicy within(Duration limit) {
+        return new AckPolicy(
+                waitsForFlush,
+                new AtomicLong(limit.toNanos()),
+                limit.toNanos(),
+                confirmed,
+                replicas,
+                timer,
+                clock);
+    }
+
+    /** For whoever waits for the replicas without an answer to park. */
+    public Replicas replicas() {
+        return replicas;
     }
 
     /** Whether {@link #requireReplicas} would throw. */

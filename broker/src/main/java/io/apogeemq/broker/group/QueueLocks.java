@@ -152,6 +152,35 @@ public final class QueueLocks {
 
     /** The locks of a group that have not expired. */
     public List<GroupInspection.Lock> held(String group) {
+        long now = clock.nanoTime();
+        List<GroupInspection.Lock> held = new ArrayList<>();
+        unexpired(group)
+                .forEach(
+                        (queue, lock) -> {
+                            long leftMillis =
+                                    LEASE_TIME.minusNanos(now - lock.takenNanos).toMillis();
+                            held.add(
+                                    new GroupInspection.Lock(
+                                            queue.topic(),
+                                            queue.queueId(),
+                                            lock.clientId,
+                                            leftMillis));
+                        });
+        return held;
+    }
+
+    /** The queues of the locks of a group that have not expired, by the id of their client. */
+    public Map<String, List<MessageQueue>> byHolder(String group) {
+        Map<String, List<MessageQueue>> queues = new TreeMap<>();
+        unexpired(group)
+                .forEach(
+                        (queue, lock) ->
+                                queues.computeIfAbsent(lock.clientId, any -> new ArrayList<>())
+                                        .add(queue));
+        return queues;
+    }
+
+    private Map<MessageQueue, Lock> unexpired(String group) {
         Map<MessageQueue, Lock> copy = new TreeMap<>();
         byGroup.computeIfPresent(
                 group,
@@ -160,17 +189,8 @@ public final class QueueLocks {
                     return locks;
                 });
         long now = clock.nanoTime();
-        List<GroupInspection.Lock> held = new ArrayList<>();
-        copy.forEach(
-                (queue, lock) -> {
-                    if (!isExpired(lock, now)) {
-                        long leftMillis = LEASE_TIME.minusNanos(now - lock.takenNanos).toMillis();
-                        held.add(
-                                new GroupInspection.Lock(
-                                        queue.topic(), queue.queueId(), lock.clientId, leftMillis));
-                    }
-                });
-        return held;
+        copy.values().removeIf(lock -> isExpired(lock, now));
+        return copy;
     }
 
     /** Removes expired locks. */

@@ -55,7 +55,12 @@ public final class LockFeature {
                         core.groups().locks(),
                         host.store(),
                         host.identity().storeHost(),
-                        core.acks());
+                        core.acks(),
+                        core.state().journal()::isResigning,
+                        host.scheduler(),
+                        host.clock());
+        core.state().journal().onResign(journal::recordHolders);
+        host.onStop("queue locks", journal::recordHolders);
         host.onStart(() -> journal.start(host.replication()));
         return journal;
     }

@@ -1,8 +1,10 @@
 package io.apogeemq.broker.lock;
 
 import io.apogeemq.broker.ack.AckPolicy;
+import io.apogeemq.broker.ack.Replicas;
 import io.apogeemq.broker.group.LockKeeper;
 import io.apogeemq.broker.group.QueueLocks;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.RecordDecoder;
@@ -23,6 +25,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +34,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Passes the queue locks of an elected master to the next one, through the topic rmq_sys_QUEUE_LOCKS.
  * Each grant, renewal and release is a record with the body of the request. A grant is acknowledged
- * like a message, so every broker that can be elected has it, and a replaced master grants nothing.
+ * like a message, so every broker that can be elected has it, and a replaced master grants nothing. While that is
+ * slow, {@link Covers} stand for the grants.
  *
  * <p>A restored lock lasts for the rest of its lease. A former slave allows for a clock that is ahead of its master's.
  * After a start that is not known, but clients give up a lock after half of its lease, so clocks may differ by 30 s.
@@ -52,13 +57,22 @@ public final class LockJournal implements LockKeeper {
     private final MessageStore store;
     private final HostAddress host;
     private final AckPolicy ackPolicy;
+    private final Covers covers;
     private final List<LockBatchRequestBody> earlyUnlocks = new ArrayList<>(); // guarded by this
     private int earlyQueues; // guarded by this
     private volatile boolean isRestored; // written under this
 
     /** @param host this broker */
     public LockJournal(
-            QueueLocks locks, MessageStore store, HostAddress host, AckPolicy ackPolicy) {
+            QueueLocks locks,
+            MessageStore store,
+            HostAddress host,
+            AckPolicy ackPolicy,
+            BooleanSupplier isResigning,
+            ScheduledExecutorService timer,
+            Clock clock) {
+        this.covers =
+                new Covers(locks, new Records(ackPolicy.replicas(), isResigning), timer, clock);
         this.locks = locks;
         this.store = store;
         this.host = host;
@@ -72,7 +86,10 @@ public final class LockJournal implements LockKeeper {
 
     private void restore() {
         try {
-            long since = store.now() - QueueLocks.LEASE_TIME.toMillis() - clockLeadMillis();
+            long since =
+                    store.now()
+                            - QueueLocks.LEASE_TIME.plus(Covers.VALIDITY).toMillis()
+                            - clockLeadMillis();
             store.readToEnd(
                     TOPIC,
                     0,
@@ -100,7 +117,9 @@ public final class LockJournal implements LockKeeper {
         if (record.properties().has(RELEASED)) {
             locks.unlock(change.consumerGroup(), change.clientId(), change.mqSet());
         } else {
-            locks.restore(change.consumerGroup(), change.clientId(), change.mqSet(), ageOf(record));
+            boolean isCover = change.clientId().equals(Covers.UNKNOWN_HOLDER);
+            Duration age = isCover ? ageOf(record).minus(Covers.VALIDITY) : ageOf(record);
+            locks.restore(change.consumerGroup(), change.clientId(), change.mqSet(), age);
         }
     }
 
@@ -127,7 +146,10 @@ public final class LockJournal implements LockKeeper {
 
     @Override
     public void locked(LockBatchRequestBody held, Reply reply, Supplier<RemotingCommand> answer) {
-        append(held, OF_GRANT);
+        if (held.mqSet().isEmpty() || !covers.grant(held)) {
+            reply.send(answer.get());
+            return;
+        }
         ackPolicy.acknowledge(
                 store.offsets().max(),
                 true,
@@ -171,15 +193,60 @@ public final class LockJournal implements LockKeeper {
         return true;
     }
 
-    /** A record that the store refuses is left out: a full disk must not stop consumers. */
-    private void append(LockBatchRequestBody change, byte[] properties) {
+    /** Tells the next master who holds the locks that were granted from memory. Call before a hand-over or a stop. */
+    public void recordHolders() {
+        covers.endAll();
+    }
+
+    /** A record that the store refuses is left out, and false is returned: a full disk must not stop consumers. */
+    private boolean append(LockBatchRequestBody change, byte[] properties) {
+        boolean isWhole = true;
         List<MessageQueue> queues = change.mqSet().stream().distinct().toList();
         for (int from = 0; from < queues.size(); from += QUEUES_PER_RECORD) {
             int to = Math.min(from + QUEUES_PER_RECORD, queues.size());
             byte[] body = change.with(queues.subList(from, to)).toJson();
+            var receipt = new AppendReceipt();
             store.append(
-                    AppendRequest.internal(TOPIC, host, store.now(), body, properties),
-                    new AppendReceipt());
+                    AppendRequest.internal(TOPIC, host, store.now(), body, properties), receipt);
+            isWhole &= receipt.isStored();
+        }
+        return isWhole;
+    }
+
+    private final class Records implements Covers.Journal {
+        private final Replicas replicas;
+        private final BooleanSupplier isResigning;
+
+        Records(Replicas replicas, BooleanSupplier isResigning) {
+            this.replicas = replicas;
+            this.isResigning = isResigning;
+        }
+
+        @Override
+        public boolean grant(LockBatchRequestBody held) {
+            return append(held, OF_GRANT);
+        }
+
+        @Override
+        public void release(LockBatchRequestBody given) {
+            append(given, OF_RELEASE);
+        }
+
+        @Override
+        public boolean mayGrant() {
+            return replicas.hasSuccessors() && !isResigning.getAsBoolean();
+        }
+
+        @Override
+        public long end() {
+            long end = store.offsets().max();
+            replicas.mustConfirm(end);
+            return end;
+        }
+
+        @Override
+        public boolean isKnownToSuccessors(long end) {
+            return !replicas.mayDiscard(end);
         }
     }
 }

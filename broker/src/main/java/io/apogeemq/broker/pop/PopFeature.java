@@ -275,14 +275,15 @@ public final class PopFeature {
                             gate.left(group, holder);
                         });
         var parts = new Poll.Parts(host.store(), popped, gate, clock);
-        var pops = new PopProcessor(core, parts, keeper, pulls.unordered());
+        var answers = new ReceiptAnswers(keeper, core.acks(), host.store());
+        var pops = new PopProcessor(core, parts, keeper, answers, pulls.unordered());
         return new Serving(
                 gate,
                 redelivery,
                 pops,
                 new NotificationProcessor(parts, receipts),
                 channels,
-                new ReceiptAnswers(keeper, core.acks(), host.store()));
+                answers);
     }
 
     /** Leases are found by these same two names, so a receipt reaches no others. */

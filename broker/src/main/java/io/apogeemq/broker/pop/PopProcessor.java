@@ -54,6 +54,9 @@ final class PopProcessor implements RequestProcessor {
     /** How long a message waits for a gateway that is asked whether it is still there. */
     private static final long TURN_MILLIS = 20;
 
+    /** For an ordered pop whose client waits that long. */
+    private static final Duration LONGEST_CONFIRMATION = Duration.ofSeconds(8);
+
     private static final String SILENT = "the sender of this pop has not answered";
 
     private final Poll.Parts parts;
@@ -61,6 +64,8 @@ final class PopProcessor implements RequestProcessor {
     private final UnorderedReads unordered;
     private final GroupConfigs groups;
     private final AckPolicy acks;
+    private final AckPolicy patientAcks;
+    private final ReceiptAnswers receipts;
     private final BrokerStats stats;
     private final DeliveryNotes notes;
     private final MessageStore store;
@@ -68,7 +73,14 @@ final class PopProcessor implements RequestProcessor {
     private final String brokerName;
     private final LogThrottle failures;
 
-    PopProcessor(Core core, Poll.Parts parts, LeaseKeeper keeper, UnorderedReads unordered) {
+    PopProcessor(
+            Core core,
+            Poll.Parts parts,
+            LeaseKeeper keeper,
+            ReceiptAnswers receipts,
+            UnorderedReads unordered) {
+        this.receipts = receipts;
+        this.patientAcks = core.acks().within(LONGEST_CONFIRMATION);
         this.parts = parts;
         this.keeper = keeper;
         this.unordered = unordered;
@@ -321,6 +333,7 @@ final class PopProcessor implements RequestProcessor {
                     new AckPolicy.Answers() {
                         @Override
                         public RemotingCommand safe() {
+                            receipts.notePop(parts.clock().millis() - records.grant().popTime());
                             return foundIfStillAllowed(records, rest);
                         }
 
@@ -336,7 +349,17 @@ final class PopProcessor implements RequestProcessor {
                             return takenBack(records, "its record may be lost already");
                         }
                     };
-            acks.acknowledge(store.offsets().max(), true, reply(), answers);
+            // Most of the invisible time must be left to the consumer.
+            long patience =
+                    Math.min(
+                            TimeUnit.NANOSECONDS.toMillis(nanosLeft()), header.invisibleTime() / 4);
+            if (patience > AckPolicy.CLIENT_PATIENCE.toMillis()
+                    && acks.replicas().hasSuccessors()) {
+                patientAcks.acknowledge(
+                        store.offsets().max(), true, (int) patience, reply(), answers);
+            } else {
+                acks.acknowledge(store.offsets().max(), true, reply(), answers);
+            }
         }
 
         /** After a wait for the disk or the slaves, with the messages leased already. */

@@ -19,12 +19,16 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Threads: any; does not block.
  */
 final class ReceiptAnswers {
+    private static final long SLOW_MILLIS = 200;
+
     private final LeaseKeeper keeper;
     private final AckPolicy acks;
     private final MessageStore store;
 
     /** The end of the last record whose acknowledgement was refused. Its sender comes again. */
     private final AtomicLong doubtedEnd = new AtomicLong();
+
+    private volatile boolean isSlow;
 
     ReceiptAnswers(LeaseKeeper keeper, AckPolicy acks, MessageStore store) {
         this.keeper = keeper;
@@ -34,12 +38,19 @@ final class ReceiptAnswers {
 
     /**
      * Whether an acknowledgement that frees nothing can be answered at once. A gateway in this process forgets it
-     * together with the master.
+     * together with the master. While confirmations are slow, a wait for each message would all but stop the group.
      *
      * @param isRemembered see {@link FurtherAcks#REMEMBERED}
      */
     boolean needsNoRecord(boolean isRemembered, Connection sender) {
-        return (isRemembered && !sender.isInProcess()) || !acks.hasSuccessors();
+        return (isRemembered && !sender.isInProcess())
+                || isSlow
+                || !acks.replicas().hasSuccessors();
+    }
+
+    /** An ordered pop has waited so long for its confirmation. */
+    void notePop(long waitedMillis) {
+        isSlow = waitedMillis > SLOW_MILLIS;
     }
 
     void acknowledged(List<PopQueue> queues, Reply reply, CommandHeader fields) {

@@ -166,6 +166,10 @@ final class ScriptedCluster {
                 from.ip(), to.ip(), new Network.Quality(0, 0, Timeline.SECOND / bytesPerSecond));
     }
 
+    void delayLink(BrokerHost from, BrokerHost to, long nanos) {
+        network.degrade(from.ip(), to.ip(), new Network.Quality(nanos, 0, 0));
+    }
+
     // ---- the controllers
 
     BrokerGroup group() {

@@ -5,9 +5,11 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.e2e.OsProcess;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Halts something again and again, on a thread of its own. Safe for any thread. */
 public final class Stutter implements AutoCloseable {
@@ -36,6 +38,18 @@ public final class Stutter implements AutoCloseable {
     public static Stutter of(OsProcess process, Duration halted, Duration running) {
         return new Stutter(
                 () -> process.signal("STOP"), halted, () -> process.signal("CONT"), running);
+    }
+
+    /** Lets only one of these processes run at a time, so that all that needs two of them is slow. */
+    public static Stutter inTurns(List<OsProcess> processes, Duration turn) {
+        var turns = new AtomicInteger();
+        Runnable next =
+                () -> {
+                    List<OsProcess> others = new ArrayList<>(processes);
+                    others.remove(turns.getAndIncrement() % processes.size());
+                    OsProcess.signal("STOP", others);
+                };
+        return new Stutter(next, turn, () -> OsProcess.signal("CONT", processes), Duration.ZERO);
     }
 
     /** Stops these processes once, and returns when they run again. One that has ended is left out. */

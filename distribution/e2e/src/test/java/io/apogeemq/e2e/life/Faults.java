@@ -30,6 +30,8 @@ final class Faults {
     /** So long after an outage, a client may have a route that lacks a replica set. */
     private static final Duration OLD_ROUTES = Duration.ofSeconds(35);
 
+    private static final Duration TURN = Duration.ofMillis(550);
+
     private final Random random;
     private final BusyCluster cluster;
     private final ThreeNodes nodes;
@@ -59,6 +61,7 @@ final class Faults {
         all.add(ofNodes("restart", 1, it -> restart(it.get(0))));
         all.add(ofNodes("freeze", 1, it -> freeze(it.get(0))));
         all.add(ofNodes("stutter", 1, it -> Stutter.of(nodes.process(it.get(0)))::close));
+        all.add(ofNodes("slow confirmations", 3, this::runInTurns));
         all.add(ofNodes("cut off", 1, it -> cut(it.get(0), othersThan(it.get(0)), true)));
         all.add(ofNodes("cut a link", 1, it -> cut(it.get(0), oneBeside(it.get(0)), true)));
         all.add(ofNodes("one-way link", 1, it -> cut(it.get(0), oneBeside(it.get(0)), false)));
@@ -172,6 +175,10 @@ final class Faults {
     private Runnable freeze(String node) {
         nodes.process(node).signal("STOP");
         return () -> nodes.process(node).signal("CONT");
+    }
+
+    private Runnable runInTurns(List<String> all) {
+        return Stutter.inTurns(all.stream().map(nodes::process).toList(), TURN)::close;
     }
 
     private Runnable cut(String node, List<String> peers, boolean isMutual) {
