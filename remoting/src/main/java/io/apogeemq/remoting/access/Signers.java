@@ -88,6 +88,8 @@ public final class Signers {
     /** Returns the signer, which may be null. Hot: allocates nothing. */
     Sender noted(Sender signer) {
         if (signer != null && signer.secret() != null && !isProven(signer)) {
+            // Each term reads the users anew, and the connection may outlast many.
+            proven.removeIf(it -> it.name().equals(signer.name()) && it.address().equals(signer.address()) && it.secret().equals(signer.secret()));
             if (proven.size() == MAX_PROVEN) {
                 proven.remove(0);
             }
