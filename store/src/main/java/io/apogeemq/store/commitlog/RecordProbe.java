@@ -20,6 +20,7 @@ public final class RecordProbe {
     private static final int AHEAD_BYTES = 64 * 1024;
 
     private final RecordScanner scanner;
+    private final int aheadBytes;
     private final ByteBuffer scratch = ByteBuffer.allocateDirect(AHEAD_BYTES);
 
     private MappedFile file; // of the range read last; null: nothing is known
@@ -27,7 +28,17 @@ public final class RecordProbe {
     private int readableTo;
 
     public RecordProbe(RecordScanner scanner) {
+        this(scanner, AHEAD_BYTES);
+    }
+
+    private RecordProbe(RecordScanner scanner, int aheadBytes) {
         this.scanner = scanner;
+        this.aheadBytes = aheadBytes;
+    }
+
+    /** For a search towards the log's start, which has no use for what lies behind a record. */
+    public static RecordProbe withoutReadAhead(RecordScanner scanner) {
+        return new RecordProbe(scanner, 0);
     }
 
     /** Has the fields of the record that {@link #inspect} found valid. */
@@ -131,7 +142,7 @@ public final class RecordProbe {
         }
         int from = position / PAGE_BYTES * PAGE_BYTES;
         int to = (position + length + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
-        return (isNear && read(of, from, Math.max(to, from + AHEAD_BYTES))) || read(of, from, to);
+        return (isNear && read(of, from, Math.max(to, from + aheadBytes))) || read(of, from, to);
     }
 
     private boolean read(MappedFile of, int from, int to) {

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 final class MarkSearch {
     private record Span(int from, int to) {}
 
-    private final RecordProbe probe = new RecordProbe(new RecordScanner());
+    private final RecordProbe probe = RecordProbe.withoutReadAhead(new RecordScanner());
     private final Predicate<RecordScanner> isInItsQueue;
     private final int maxRecordBytes;
     private final long logEnd;
