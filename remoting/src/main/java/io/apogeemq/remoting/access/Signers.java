@@ -89,7 +89,11 @@ public final class Signers {
     Sender noted(Sender signer) {
         if (signer != null && signer.secret() != null && !isProven(signer)) {
             // Each term reads the users anew, and the connection may outlast many.
-            proven.removeIf(it -> it.name().equals(signer.name()) && it.address().equals(signer.address()) && it.secret().equals(signer.secret()));
+            proven.removeIf(
+                    it ->
+                            it.name().equals(signer.name())
+                                    && it.address().equals(signer.address())
+                                    && it.secret().equals(signer.secret()));
             if (proven.size() == MAX_PROVEN) {
                 proven.remove(0);
             }
