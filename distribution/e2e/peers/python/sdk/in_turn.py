@@ -1,6 +1,12 @@
 """Fails once for "2". With lite=true, it reads the lite topic "chat"."""
 
-from rocketmq import ConsumeResult, FilterExpression, LitePushConsumer, MessageListener, PushConsumer
+from rocketmq import (
+    ConsumeResult,
+    FilterExpression,
+    LitePushConsumer,
+    MessageListener,
+    PushConsumer,
+)
 
 from sdk import configuration
 from witness import group, note, run_until_end_of_input, settings, topic

@@ -105,10 +105,16 @@ class PausesBenchmarkIT {
     private void play(String step, Runnable action) {
         if (isWanted(step)) {
             nodes.controllers().awaitWhole();
-            traffic.step(step);
+            begin(step);
             action.run();
             nodes.controllers().awaitInSync();
         }
+    }
+
+    /** A pause counts in the step in which it began, and that is a little before the fault. */
+    private void begin(String step) {
+        traffic.step(step);
+        Stutter.pause(Duration.ofSeconds(4));
     }
 
     private String busiestGateway() {
@@ -161,7 +167,7 @@ class PausesBenchmarkIT {
             traffic.addGuests();
             Stutter.pause(FREEZE);
             traffic.awaitLagBelow(Duration.ofSeconds(5));
-            traffic.step(step);
+            begin(step);
             end.run();
             awaitConsumers();
             traffic.killGuests();
