@@ -6,6 +6,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>It journals that an unknown client holds the queues of the group, and renews that. Once such a <em>cover</em> is
  * confirmed, every successor reserves these queues, whoever has them. When confirmations are quick again, or before a
- * hand-over, it journals the true holders. A cover is an ordinary grant, so earlier releases respect it too.
+ * hand-over, it journals the true holders. A cover is an ordinary grant, which earlier releases reserve for one lease.
  *
  * <p>Threads: guarded by its monitor, under which all grants are appended.
  */
@@ -59,6 +60,7 @@ final class Covers {
         Written confirmed; // null before the first
         Written pending; // null if the last one is confirmed
         int quickOnesNeeded = 1;
+        long grantedNanos;
     }
 
     private final QueueLocks locks;
@@ -66,6 +68,7 @@ final class Covers {
     private final ScheduledExecutorService timer;
     private final Clock clock;
     private final Map<String, OfGroup> covered = new TreeMap<>();
+    private final Set<String> watched = new HashSet<>(); // groups with a grant that may be late
     private boolean isReviewPlanned;
 
     Covers(QueueLocks locks, Journal journal, ScheduledExecutorService timer, Clock clock) {
@@ -81,11 +84,12 @@ final class Covers {
         if (group == null) {
             journal.grant(held);
             long end = journal.end();
-            if (!journal.isKnownToSuccessors(end)) {
-                later(() -> coverIfUnconfirmed(held.consumerGroup(), end));
+            if (!journal.isKnownToSuccessors(end) && watched.add(held.consumerGroup())) {
+                later(() -> coverIfLate(held.consumerGroup(), end, false));
             }
             return true;
         }
+        group.grantedNanos = clock.nanoTime();
         Written cover = group.confirmed;
         if (cover != null
                 && ageOf(cover).compareTo(VALIDITY) < 0
@@ -103,10 +107,17 @@ final class Covers {
         List.copyOf(covered.keySet()).forEach(this::end);
     }
 
-    private synchronized void coverIfUnconfirmed(String name, long end) {
-        if (!covered.containsKey(name) && journal.mayGrant() && !journal.isKnownToSuccessors(end)) {
+    /** A confirmation that never comes means a failover, which a cover would only make longer. */
+    private synchronized void coverIfLate(String name, long end, boolean isLate) {
+        if (journal.mayGrant() && !journal.isKnownToSuccessors(end)) {
+            later(() -> coverIfLate(name, end, true));
+            return;
+        }
+        watched.remove(name);
+        if (isLate && journal.mayGrant()) {
             var group = new OfGroup();
-            locks.byHolder(name).values().forEach(group.queues::addAll);
+            group.grantedNanos = clock.nanoTime();
+            trueHolders(name).values().forEach(group.queues::addAll);
             covered.put(name, group);
             write(name, group);
             planReview();
@@ -135,7 +146,9 @@ final class Covers {
 
     /** The longer it has been slow, the longer it must be quick. */
     private void review(String name, OfGroup group) {
-        if (group.pending == null) {
+        if (clock.nanoTime() - group.grantedNanos > QueueLocks.LEASE_TIME.toNanos()) {
+            end(name); // it has no locks any more
+        } else if (group.pending == null) {
             if (group.confirmed == null || ageOf(group.confirmed).compareTo(RENEWAL) >= 0) {
                 write(name, group);
             }
@@ -156,7 +169,7 @@ final class Covers {
     private void end(String name) {
         OfGroup group = covered.remove(name);
         boolean isWhole = true;
-        for (var holder : locks.byHolder(name).entrySet()) {
+        for (var holder : trueHolders(name).entrySet()) {
             isWhole &=
                     journal.grant(
                             new LockBatchRequestBody(
@@ -165,6 +178,13 @@ final class Covers {
         if (isWhole) {
             journal.release(ofUnknownHolder(name, group.queues));
         }
+    }
+
+    /** The cover of an earlier master must run out, and is neither renewed nor released. */
+    private Map<String, List<MessageQueue>> trueHolders(String name) {
+        Map<String, List<MessageQueue>> holders = new TreeMap<>(locks.byHolder(name));
+        holders.remove(UNKNOWN_HOLDER);
+        return holders;
     }
 
     private static LockBatchRequestBody ofUnknownHolder(

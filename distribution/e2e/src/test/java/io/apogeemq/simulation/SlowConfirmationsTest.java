@@ -13,6 +13,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
 import io.apogeemq.remoting.protocol.pop.PopMessageRequestHeader;
@@ -27,6 +28,9 @@ class SlowConfirmationsTest {
     private static final Layout THREE = new Layout(Layout.Kind.ELECTED, 3, 2, false, false, false);
     private static final List<MessageQueue> QUEUE =
             List.of(new MessageQueue(Producers.TOPIC, BrokerHost.NAME, 0));
+
+    private static final List<MessageQueue> OTHER =
+            List.of(new MessageQueue("%RETRY%orderly", BrokerHost.NAME, 0));
 
     private ScriptedCluster cluster;
     private BrokerHost master;
@@ -84,7 +88,10 @@ class SlowConfirmationsTest {
                     slowDown(0);
                     cluster.pass(isHandOver ? 2 : 20);
                     if (isHandOver) {
-                        master.stop(FOR_GOOD);
+                        cluster.tellController(
+                                RequestCode.CONTROLLER_ELECT_MASTER,
+                                new ElectMasterRequestHeader(
+                                        BrokerHost.CLUSTER, BrokerHost.NAME, 2, true));
                     } else {
                         master.kill(FOR_GOOD);
                     }
@@ -93,6 +100,52 @@ class SlowConfirmationsTest {
                     assertFalse(locks("member0"), "two holders");
                     assertTrue(locks("member1"));
                 });
+    }
+
+    /** The slaves get all that the master writes, but their answers are lost. */
+    @Test
+    void aMasterThatIsCutOffLeavesTheLockToItsHolder() {
+        play(
+                () -> {
+                    assertTrue(locks("member0"));
+                    slaves().forEach(it -> cluster.delayLink(it, master, FOR_GOOD));
+                    assertFalse(locks("member0"));
+                    master.kill(FOR_GOOD);
+                    cluster.await("another leads", () -> cluster.leader() != master);
+                    cluster.pass(3);
+
+                    assertTrue(locks("member0"));
+                });
+    }
+
+    @Test
+    void theCoverOfAFormerMasterOutlastsThatOfItsSuccessor() {
+        play(
+                () -> {
+                    beSlowUntilALockComesInTime();
+                    long granted = cluster.time.now();
+                    failOver();
+                    cluster.awaitSync();
+                    slowDown(700);
+                    cluster.call(
+                            master.address(), request(RequestCode.LOCK_BATCH_MQ, "member1", OTHER));
+                    cluster.pass(2);
+                    slowDown(0);
+                    cluster.pass(10);
+                    failOver();
+
+                    assertFalse(locks("member1"), "two holders");
+                    assertTrue(
+                            cluster.time.now() - granted < 57 * SECOND, "it was too late to tell");
+                });
+    }
+
+    private void failOver() {
+        slowDown(0);
+        master.kill(2 * SECOND);
+        cluster.await("another leads", () -> cluster.leader() != master);
+        master = cluster.leader();
+        cluster.pass(3);
     }
 
     @Test
@@ -146,7 +199,7 @@ class SlowConfirmationsTest {
         assertTrue(locks("member0"));
         slowDown(1500);
         assertFalse(locks("member0"), "it is not slow");
-        cluster.pass(3);
+        cluster.pass(4);
         assertTrue(locks("member0"), "the second request");
     }
 
@@ -185,9 +238,13 @@ class SlowConfirmationsTest {
     }
 
     private static RemotingCommand request(int code, String clientId) {
+        return request(code, clientId, QUEUE);
+    }
+
+    private static RemotingCommand request(int code, String clientId, List<MessageQueue> queues) {
         return RemotingCommand.request(
                 code,
                 CommandHeader.EMPTY,
-                new LockBatchRequestBody("orderly", clientId, QUEUE, false).toJson());
+                new LockBatchRequestBody("orderly", clientId, queues, false).toJson());
     }
 }
