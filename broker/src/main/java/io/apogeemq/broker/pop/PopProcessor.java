@@ -333,7 +333,7 @@ final class PopProcessor implements RequestProcessor {
                     new AckPolicy.Answers() {
                         @Override
                         public RemotingCommand safe() {
-                            receipts.notePop(parts.clock().millis() - records.grant().popTime());
+                            receipts.noteWait(parts.clock().millis() - records.grant().popTime());
                             return foundIfStillAllowed(records, rest);
                         }
 

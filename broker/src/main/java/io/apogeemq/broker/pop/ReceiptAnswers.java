@@ -8,6 +8,7 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.Connection;
 import io.apogeemq.store.MessageStore;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -21,6 +22,9 @@ import java.util.concurrent.atomic.AtomicLong;
 final class ReceiptAnswers {
     private static final long SLOW_MILLIS = 200;
 
+    /** In a row. A single one may be a cold read or a pause of the collector. */
+    private static final int SLOW_ANSWERS = 3;
+
     private final LeaseKeeper keeper;
     private final AckPolicy acks;
     private final MessageStore store;
@@ -28,7 +32,7 @@ final class ReceiptAnswers {
     /** The end of the last record whose acknowledgement was refused. Its sender comes again. */
     private final AtomicLong doubtedEnd = new AtomicLong();
 
-    private volatile boolean isSlow;
+    private final AtomicInteger slowAnswers = new AtomicInteger();
 
     ReceiptAnswers(LeaseKeeper keeper, AckPolicy acks, MessageStore store) {
         this.keeper = keeper;
@@ -44,13 +48,17 @@ final class ReceiptAnswers {
      */
     boolean needsNoRecord(boolean isRemembered, Connection sender) {
         return (isRemembered && !sender.isInProcess())
-                || isSlow
+                || slowAnswers.get() >= SLOW_ANSWERS
                 || !acks.replicas().hasSuccessors();
     }
 
-    /** An ordered pop has waited so long for its confirmation. */
-    void notePop(long waitedMillis) {
-        isSlow = waitedMillis > SLOW_MILLIS;
+    /** An ordered pop or receipt has waited so long for its confirmation. */
+    void noteWait(long millis) {
+        if (millis > SLOW_MILLIS) {
+            slowAnswers.updateAndGet(it -> Math.min(SLOW_ANSWERS, it + 1));
+        } else {
+            slowAnswers.set(0);
+        }
     }
 
     void acknowledged(List<PopQueue> queues, Reply reply, CommandHeader fields) {
@@ -90,10 +98,12 @@ final class ReceiptAnswers {
     }
 
     private void await(long end, Reply reply, CommandHeader fields, boolean isRefusedIfLate) {
+        long since = store.now();
         var answers =
                 new AckPolicy.Answers() {
                     @Override
                     public RemotingCommand safe() {
+                        noteWait(store.now() - since);
                         return success(fields);
                     }
 
@@ -104,6 +114,7 @@ final class ReceiptAnswers {
 
                     @Override
                     public RemotingCommand inDoubt(int responseCode, String reason) {
+                        noteWait(store.now() - since);
                         boolean hasDiskFailed = responseCode == ResponseCode.FLUSH_DISK_TIMEOUT;
                         if (leads() && (hasDiskFailed || !isRefusedIfLate)) {
                             return success(fields);
