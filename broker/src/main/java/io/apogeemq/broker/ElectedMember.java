@@ -257,7 +257,7 @@ final class ElectedMember implements RoleKeeper.Broker {
     public DiskRoom room() {
         return broker.term().filter(BrokerTerm::locksUsersOut).isPresent()
                 ? DiskRoom.STUCK
-                : store.get().retention().room();
+                : store.get().retention().roomToLead();
     }
 
     @Override

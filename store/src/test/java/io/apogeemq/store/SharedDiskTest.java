@@ -140,6 +140,22 @@ class SharedDiskTest {
         assertEquals(DiskRoom.TIGHT, quiet.retention().room());
     }
 
+    /** Otherwise the first of three equal nodes to delete a large file would get all leads. */
+    @Test
+    void aDiskWithinOneFileOfTheMarginAttractsNoLead() {
+        open(Map.of("busy", 1, "quiet", 1), 1);
+        long margin = DISK_BYTES / 5; // 5 points below the limit of 85 %
+
+        disk.usableBytes.set(margin + 100);
+        clock.advance(Duration.ofSeconds(10));
+        loops.forEach(it -> it.run("retention"));
+
+        assertEquals(DiskRoom.AMPLE, busy.retention().room());
+        assertEquals(DiskRoom.TIGHT, busy.retention().roomToLead());
+        roundsAt(79, 1);
+        assertEquals(DiskRoom.AMPLE, busy.retention().roomToLead());
+    }
+
     @Test
     void passesOverASmallerStoreWhoseFileStays() {
         open(Map.of("busy", 1, "quiet", 1), 15);

@@ -17,19 +17,12 @@ public enum DiskRoom {
         return this == SHORT || this == STUCK;
     }
 
-    /**
-     * @param fileRatio the share of one log file. A disk at its limit falls by so much when it deletes one
-     * @param isFreeing whether files are due whose deletion loses nothing
-     */
+    /** @param isFreeing whether files are due whose deletion loses nothing */
     static DiskRoom of(
-            double usedRatio,
-            double fileRatio,
-            boolean isRefusing,
-            boolean isFreeing,
-            RetentionConfig config) {
+            double usedRatio, boolean isRefusing, boolean isFreeing, RetentionConfig config) {
         if (isRefusing || usedRatio > config.limitRatio()) {
             return isFreeing ? TIGHT : SHORT;
         }
-        return usedRatio > config.limitRatio() - MARGIN - fileRatio ? TIGHT : AMPLE;
+        return usedRatio > config.limitRatio() - MARGIN ? TIGHT : AMPLE;
     }
 }

@@ -85,6 +85,7 @@ public final class RetentionTask implements AutoCloseable {
     private volatile LongFunction<CompletableFuture<?>> checkCopies =
             below -> CompletableFuture.completedFuture(null);
     private volatile DiskRoom room = DiskRoom.TIGHT; // written by: retention
+    private volatile DiskRoom roomToLead = DiskRoom.TIGHT; // written by: retention
     private volatile long lookAtLogEnd = Long.MAX_VALUE; // written by: retention
     private volatile RetentionConfig config;
     private volatile boolean hasNewPace; // the present wait was chosen with other settings
@@ -287,6 +288,11 @@ public final class RetentionTask implements AutoCloseable {
         return room;
     }
 
+    /** As {@link #room}, but a disk at its limit has no ample room just because it has deleted a file before the others. */
+    public DiskRoom roomToLead() {
+        return roomToLead;
+    }
+
     /** The log has grown. A burst must not fill a small disk between two checks. Hot. */
     public void onWritten() {
         if (commitLog.writtenOffset() >= lookAtLogEnd) {
@@ -474,15 +480,16 @@ public final class RetentionTask implements AutoCloseable {
                         ? DiskRoom.STUCK
                         : DiskRoom.of(
                                 situation.fullest(),
-                                (double) fileBytes(oldest) / Math.max(1, logDisk.totalBytes()),
                                 guard.isRefusing(),
                                 !harmless.isEmpty() && !free.isEmpty(),
                                 now);
+        double withOneMoreFile =
+                situation.fullest()
+                        + (double) commitLog.currentFile().fileBytes()
+                                / Math.max(1, logDisk.totalBytes());
+        boolean isFarFromLimit = DiskRoom.of(withOneMoreFile, false, false, now) == DiskRoom.AMPLE;
+        roomToLead = room == DiskRoom.AMPLE && !isFarFromLimit ? DiskRoom.TIGHT : room;
         return role == endedRoles.get() ? free : List.of(); // or it may have missed a holder
-    }
-
-    private static long fileBytes(List<RetentionPlan.LogFile> oldest) {
-        return oldest.isEmpty() ? 0 : oldest.get(0).endOffset() - oldest.get(0).firstOffset();
     }
 
     private RetentionPlan.LogFile agelessUnlessKnown(RetentionPlan.LogFile file) {

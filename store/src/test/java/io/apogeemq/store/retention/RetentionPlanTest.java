@@ -195,18 +195,11 @@ class RetentionPlanTest {
 
     @Test
     void aDiskIsShortOnlyIfExpiredFilesCannotHelp() {
-        assertEquals(DiskRoom.AMPLE, DiskRoom.of(0.79, 0, false, false, CONFIG));
-        assertEquals(DiskRoom.TIGHT, DiskRoom.of(0.84, 0, false, false, CONFIG));
-        assertEquals(DiskRoom.SHORT, DiskRoom.of(0.86, 0, false, false, CONFIG));
-        assertEquals(DiskRoom.TIGHT, DiskRoom.of(0.86, 0, false, true, CONFIG));
-        assertEquals(DiskRoom.TIGHT, DiskRoom.of(0.86, 0, false, false, config(false)));
-        assertEquals(DiskRoom.SHORT, DiskRoom.of(0.5, 0, true, false, CONFIG));
-    }
-
-    /** Otherwise the first of three equal nodes to delete a file would get all leads. */
-    @Test
-    void aDiskThatHasJustDeletedALargeFileHasNoAmpleRoom() {
-        assertEquals(DiskRoom.TIGHT, DiskRoom.of(0.85 - 0.1, 0.1, false, false, CONFIG));
-        assertEquals(DiskRoom.AMPLE, DiskRoom.of(0.69, 0.1, false, false, CONFIG));
+        assertEquals(DiskRoom.AMPLE, DiskRoom.of(0.79, false, false, CONFIG));
+        assertEquals(DiskRoom.TIGHT, DiskRoom.of(0.84, false, false, CONFIG));
+        assertEquals(DiskRoom.SHORT, DiskRoom.of(0.86, false, false, CONFIG));
+        assertEquals(DiskRoom.TIGHT, DiskRoom.of(0.86, false, true, CONFIG));
+        assertEquals(DiskRoom.TIGHT, DiskRoom.of(0.86, false, false, config(false)));
+        assertEquals(DiskRoom.SHORT, DiskRoom.of(0.5, true, false, CONFIG));
     }
 }
