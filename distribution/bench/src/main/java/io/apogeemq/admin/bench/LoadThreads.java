@@ -39,7 +39,7 @@ final class LoadThreads implements AutoCloseable {
                                 work.run();
                             } catch (IOException | RuntimeException e) {
                                 if (!stopping) {
-                                    meter.failed(e.toString());
+                                    meter.ended(e.toString());
                                 }
                             } catch (InterruptedException e) {
                                 Thread.currentThread().interrupt(); // stopped while waiting

@@ -18,6 +18,7 @@ final class Meter {
     private final LongAdder failures = new LongAdder();
     private final Recorder recorder = new Recorder(MAX_NANOS, SIGNIFICANT_DIGITS);
     private volatile String firstFailure = "";
+    private volatile String whyEnded = "";
     private long startNanos;
     private long measuredNanos;
     private long totalAtStart;
@@ -52,6 +53,12 @@ final class Meter {
         failures.increment();
     }
 
+    /** A thread of the load has given up, and the others go on without its share. */
+    void ended(String reason) {
+        failed(reason);
+        whyEnded = reason;
+    }
+
     long messages() {
         return messages;
     }
@@ -65,8 +72,14 @@ final class Meter {
         return failures.sum();
     }
 
+    /** It also says if a part of the load has ended, since that explains a low rate. */
     String firstFailure() {
-        return firstFailure;
+        return whyEnded.isEmpty()
+                ? firstFailure
+                : firstFailure
+                        + ". A part of the load ended early, which lowered the rate: "
+                        + whyEnded
+                        + ". Only --via client follows a change of the master";
     }
 
     double seconds() {
