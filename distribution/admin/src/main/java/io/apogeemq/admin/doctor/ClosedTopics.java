@@ -16,25 +16,32 @@ import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Topics that had producers, and to which no route leads a message any more. Clients fail such sends by themselves, so no broker counts a refusal. */
 final class ClosedTopics implements Check {
     /**
      * A topic that has no writable queue in the route of a NameServer.
      *
-     * @param master one of those that have it, and that no plan has closed
+     * @param master one of those that have it
+     * @param plan the one that has closed it there
      * @param brokerNames all that have it
      */
-    record Facts(BrokerFacts master, BrokerInspection.Closed topic, List<String> brokerNames) {}
+    record Facts(
+            BrokerFacts master,
+            BrokerInspection.Closed topic,
+            Optional<GrowthPlan> plan,
+            List<String> brokerNames) {}
+
+    /** A move closes its topic for a moment, which is no reason for an alarm. */
+    private static final Duration PLANNED_PAUSE = Duration.ofMinutes(2);
 
     /** Takes one request to each NameServer for each cluster, and more only if something is closed. */
     static List<Facts> ask(
@@ -69,12 +76,24 @@ final class ClosedTopics implements Check {
         fanout.each(
                         masters,
                         it ->
-                                unplanned(
+                                closedAt(
                                         it,
                                         closedAt.containsKey(it.node().brokerName()),
                                         admin,
                                         inspections))
-                .forEach(all -> all.forEach(it -> suspects.putIfAbsent(it.topic().topic(), it)));
+                .forEach(
+                        all ->
+                                all.forEach(
+                                        it ->
+                                                suspects.merge(
+                                                        it.topic().topic(),
+                                                        it,
+                                                        (first, next) ->
+                                                                first.plan().isPresent()
+                                                                                && next.plan()
+                                                                                        .isEmpty()
+                                                                        ? next
+                                                                        : first)));
         return fanout
                 .each(
                         List.copyOf(suspects.values()),
@@ -98,6 +117,7 @@ final class ClosedTopics implements Check {
                                                         new Facts(
                                                                 it.master(),
                                                                 it.topic(),
+                                                                it.plan(),
                                                                 all.stream()
                                                                         .map(QueueData::brokerName)
                                                                         .sorted()
@@ -122,7 +142,7 @@ final class ClosedTopics implements Check {
         return QueuePermission.isWritable(queues.perm()) && queues.writeQueueNums() > 0;
     }
 
-    private static List<Facts> unplanned(
+    private static List<Facts> closedAt(
             BrokerFacts master, boolean isClosed, AdminClient admin, Inspections inspections) {
         if (!isClosed && master.inspection().answer().orElseThrow().closed().isEmpty()) {
             return List.of();
@@ -130,21 +150,30 @@ final class ClosedTopics implements Check {
         String address = master.node().address();
         Supplier<List<Facts>> question =
                 () -> {
-                    Set<String> planned =
-                            admin.growth().plans(address).stream()
-                                    .map(GrowthPlan::topic)
-                                    .collect(Collectors.toSet());
-                    return planned.contains(GrowthPlan.WHOLE_BROKER)
-                            ? List.of()
-                            : inspections
-                                    .broker(address, new BrokerInspection.Query(isClosed))
-                                    .closed()
-                                    .stream()
-                                    .filter(it -> !planned.contains(it.topic()))
-                                    .map(it -> new Facts(master, it, List.of()))
-                                    .toList();
+                    List<GrowthPlan> plans = admin.growth().plans(address);
+                    return inspections
+                            .broker(address, new BrokerInspection.Query(isClosed))
+                            .closed()
+                            .stream()
+                            .map(it -> new Facts(master, it, planThatCloses(it, plans), List.of()))
+                            .toList();
                 };
         return Asked.of(address, question).answer().orElse(List.of());
+    }
+
+    /** A drain closes the broker, and leaves the settings of its topics alone. */
+    private static Optional<GrowthPlan> planThatCloses(
+            BrokerInspection.Closed topic, List<GrowthPlan> plans) {
+        return GrowthPlan.about(topic.topic(), plans)
+                .or(
+                        () ->
+                                isClosedByItsSettings(topic)
+                                        ? Optional.empty()
+                                        : GrowthPlan.about(GrowthPlan.WHOLE_BROKER, plans));
+    }
+
+    private static boolean isClosedByItsSettings(BrokerInspection.Closed topic) {
+        return !QueuePermission.isWritable(topic.perm()) || topic.writeQueueNums() == 0;
     }
 
     @Override
@@ -154,14 +183,18 @@ final class ClosedTopics implements Check {
         for (Facts closed : cluster.closedTopics()) {
             BrokerFacts master = closed.master();
             BrokerInspection.Closed topic = closed.topic();
+            boolean isPause =
+                    closed.plan().isPresent() && topic.quietMillis() < PLANNED_PAUSE.toMillis();
             Finding.Builder finding =
                     Finding.of(
                                     Kind.TOPIC_NOT_WRITABLE,
-                                    Severity.WARNING,
+                                    isPause ? Severity.NOTE : Severity.WARNING,
                                     master.about().inTopic(topic.topic()))
                             .names("brokers", closed.brokerNames())
                             .millis("quietMillis", topic.quietMillis());
-            if (!QueuePermission.isWritable(topic.perm()) || topic.writeQueueNums() == 0) {
+            if (closed.plan().isPresent()) {
+                findings.add(finding.planned(closed.plan().get()));
+            } else if (isClosedByItsSettings(topic)) {
                 findings.add(
                         finding.variant(topic.writeQueueNums() == 0 ? "queues" : "")
                                 .command(opening(cluster, closed)));

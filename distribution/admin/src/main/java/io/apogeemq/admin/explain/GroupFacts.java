@@ -88,19 +88,8 @@ record GroupFacts(
      */
     Optional<Finding.Builder> planned(Placement at, Kind kind, Severity severity) {
         About about = about(at.broker).inTopic(at.topic);
-        return plans.getOrDefault(about.brokerName(), List.of()).stream()
-                .filter(
-                        it ->
-                                it.topic().equals(at.topic)
-                                        || it.topic().equals(GrowthPlan.WHOLE_BROKER))
-                .min(Comparator.comparing(it -> it.topic().equals(GrowthPlan.WHOLE_BROKER)))
-                .map(
-                        plan ->
-                                Finding.of(kind, severity, about)
-                                        .variant("planned")
-                                        .text("plan", plan.command())
-                                        .position("step", plan.step())
-                                        .command(plan.commandLine().toArray(String[]::new)));
+        return GrowthPlan.about(at.topic, plans.getOrDefault(about.brokerName(), List.of()))
+                .map(plan -> Finding.of(kind, severity, about).planned(plan));
     }
 
     About about() {

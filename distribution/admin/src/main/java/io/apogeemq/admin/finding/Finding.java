@@ -1,6 +1,7 @@
 package io.apogeemq.admin.finding;
 
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -222,6 +223,14 @@ public record Finding(
         public Builder command(String... words) {
             arguments = List.of(words);
             return this;
+        }
+
+        /** Names the unfinished plan that is the cause, and the command that finishes it. */
+        public Builder planned(GrowthPlan plan) {
+            return variant("planned")
+                    .text("plan", plan.command())
+                    .position("step", plan.step())
+                    .command(plan.commandLine().toArray(String[]::new));
         }
 
         /** A second command. {@link FoldedFinding} shows the one that gives messages up last. */

@@ -263,7 +263,7 @@ class DoctorTest {
     }
 
     @Test
-    void aTopicThatAPlanHasClosedIsNoFinding() {
+    void aTopicThatAPlanHasJustClosedIsANoteThatNamesThePlan() {
         String address = servers.start("a", "brokerName=a").address();
         servers.start("b", "brokerName=b");
         patient.createTopic("Orders", 1, "a");
@@ -280,7 +280,10 @@ class DoctorTest {
                         patient.admin().topics().route("Orders").queueDatas().get(0).perm()
                                 == QueuePermission.READ,
                 () -> "the topic is still open");
-        patient.examined();
+        Diagnosis diagnosis = patient.examined(Kind.TOPIC_NOT_WRITABLE);
+
+        assertEquals(Verdict.HEALTHY, diagnosis.verdict());
+        assertSays(diagnosis.findings().get(0), "Orders", "brokerDrain has closed it");
     }
 
     @Test

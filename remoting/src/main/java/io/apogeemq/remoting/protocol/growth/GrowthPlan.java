@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -102,6 +103,11 @@ public record GrowthPlan(
         return command.equals(MOVE) && step == MOVED
                 ? List.of(brokers.get(1), brokers.get(0))
                 : brokers;
+    }
+
+    /** Of the plans of one broker, that for this topic, which may be {@link #WHOLE_BROKER}. */
+    public static Optional<GrowthPlan> about(String topic, List<GrowthPlan> plans) {
+        return plans.stream().filter(it -> it.topic.equals(topic)).findAny();
     }
 
     /** The words of the command of mqadmin that goes on with it. */
