@@ -233,8 +233,9 @@ class SlowConfirmationsTest {
     }
 
     private void unlock(String clientId) {
-        cluster.call(master.address(), request(RequestCode.UNLOCK_BATCH_MQ, clientId))
-                .orElseThrow();
+        assertTrue(
+                cluster.call(master.address(), request(RequestCode.UNLOCK_BATCH_MQ, clientId))
+                        .isPresent());
     }
 
     private static RemotingCommand request(int code, String clientId) {
