@@ -195,6 +195,21 @@ class LifeIT {
         assertEquals("", String.join("\n", errors));
     }
 
+    /** It comes last, since a disk at its limit deletes messages that nobody has read. */
+    @Test
+    @Order(6)
+    void disksThatFillTogetherCauseNoElection() {
+        traffic.close();
+        nodes.stopAll();
+        var disks = new SmallDisks(cluster);
+        disks.start();
+        Map<String, Integer> epochs = nodes.controllers().epochs();
+
+        disks.fill();
+
+        assertEquals(epochs, nodes.controllers().epochs());
+    }
+
     /** The cases of {@code doctor}, except those of the groups that fail on purpose. */
     private List<String> findings() {
         String diagnosis = nodes.outputOf("doctor");
