@@ -78,6 +78,36 @@ class PausesBenchmarkIT {
         traffic.finish(group -> true);
     }
 
+    /** All nodes run in turns, so that a confirmation takes seconds. Members join and close meanwhile. */
+    @Test
+    void whileConfirmationsAreSlow() throws IOException {
+        found("slow", Application.DEFAULT_INTERVAL);
+        cluster.startTraffic(cluster.site(), "topics.yaml");
+        play("slow", () -> inTurns(() -> Stutter.pause(Duration.ofMinutes(2))));
+        play("slow, replaced", () -> inTurns(this::replaceMembers));
+        traffic.finish(group -> true);
+    }
+
+    private void inTurns(Runnable meanwhile) {
+        Stutter turns =
+                Stutter.inTurns(
+                        cluster.members().stream().map(nodes::process).toList(),
+                        Duration.ofMillis(550));
+        try (turns) {
+            meanwhile.run();
+        }
+    }
+
+    private void replaceMembers() {
+        for (int i = 0; i < 3; i++) {
+            traffic.addGuests();
+            Stutter.pause(Duration.ofSeconds(30));
+            traffic.closeGuests();
+            Stutter.pause(Duration.ofSeconds(20));
+            traffic.killGuests();
+        }
+    }
+
     private void found(String name, Duration routeInterval) throws IOException {
         cluster =
                 new BusyCluster(
