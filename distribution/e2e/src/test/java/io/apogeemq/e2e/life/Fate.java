@@ -52,6 +52,7 @@ final class Fate {
             traffic.awaitLagBelow(MOST_LAG);
         }
         jobs.finish();
+        faults.awaitHealed();
         LifeIT.say(toString());
         traffic.checkAndForget("later");
         excuse.end();

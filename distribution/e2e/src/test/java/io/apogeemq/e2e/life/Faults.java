@@ -145,6 +145,12 @@ final class Faults {
         outage = Optional.empty();
     }
 
+    /** Soon after an outage, a lead that returns sends consumers back to their last commits. */
+    void awaitHealed() {
+        nodes.controllers().awaitWhole();
+        Stutter.pause(Duration.ofSeconds(5)); // until all clients have the route
+    }
+
     boolean isNodeAway() {
         return absent.isPresent();
     }
