@@ -8,7 +8,8 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.store.MessageReads;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,16 +24,20 @@ final class LostTopics {
 
     private LostTopics() {}
 
-    /** The topics that have queues, but are neither configured nor deleted. */
+    /**
+     * The topics that have queues, but are neither configured nor deleted.
+     *
+     * @param isDeleted gets a topic and the number of its queues
+     */
     static List<TopicConfig> of(
-            MessageReads store, TopicConfigs configured, Predicate<String> isDeleted) {
+            MessageReads store, TopicConfigs configured, BiPredicate<String, Integer> isDeleted) {
         List<TopicConfig> topics = new ArrayList<>();
         store.queueCounts()
                 .forEach(
                         (topic, queues) -> {
                             if (isOrdinary(topic)
                                     && configured.find(topic).isEmpty()
-                                    && !isDeleted.test(topic)) {
+                                    && !isDeleted.test(topic, queues)) {
                                 topics.add(restored(topic, queues, store.layoutOf(topic)));
                             }
                         });
@@ -44,6 +49,12 @@ final class LostTopics {
                     topic.readQueueNums());
         }
         return topics;
+    }
+
+    /** A member that has missed a part of the log may have the empty queues of a topic that was deleted in it. */
+    static boolean isEmpty(MessageReads store, String topic, int queues) {
+        return IntStream.range(0, queues)
+                .allMatch(id -> store.minOffset(topic, id) >= store.maxOffset(topic, id));
     }
 
     private static TopicConfig restored(String topic, int queues, QueueLayout layout) {

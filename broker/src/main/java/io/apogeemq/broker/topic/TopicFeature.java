@@ -82,14 +82,17 @@ public final class TopicFeature {
         stats.counters().useParents(light::parentOf);
         if (!host.hasPredecessor()
                 && (!configs.wasComplete() || !store.damage().skippedRanges().isEmpty())) {
-            configs.addMissing(LostTopics.of(store, configs, deletions::isPending));
+            configs.addMissing(
+                    LostTopics.of(store, configs, (topic, queues) -> deletions.isPending(topic)));
         } else if (isPromoted) {
             configs.addMissing(
                     LostTopics.of(
                             store,
                             configs,
-                            topic ->
-                                    deletions.isPending(topic) || store.wasDeletedAfter(topic, 0)));
+                            (topic, queues) ->
+                                    deletions.isPending(topic)
+                                            || store.wasDeletedAfter(topic, 0)
+                                            || LostTopics.isEmpty(store, topic, queues)));
         }
         if (isPromoted || !host.hasPredecessor()) {
             configs.addMissing(system.initial(host.live().autoCreateTopics()));

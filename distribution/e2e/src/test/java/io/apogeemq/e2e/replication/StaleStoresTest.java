@@ -160,6 +160,28 @@ class StaleStoresTest {
     }
 
     @Test
+    void aMemberThatStartsOverBringsBackNoTopicThatWasDeletedMeanwhile() {
+        String[] settings = Patience.with("fileReservedTime=0");
+        BrokerServer master = group.startElected("a", settings);
+        group.awaitMaster(master, 0);
+        group.startElected("b", settings);
+        group.awaitSuccessor(master);
+        traffic.send(0, 50);
+        group.stop("b");
+        group.awaitMaster(master, 0);
+        group.admin("deleteTopic", "-c", "Cluster", "-t", "Orders");
+        expireFirstFile(master);
+        BrokerServer successor = group.startElected("b", settings);
+        group.awaitSuccessor(master);
+
+        group.stop("a");
+        group.awaitMaster(successor, 0);
+
+        String topics = group.admin("topicList");
+        assertTrue(topics.contains("Large") && !topics.contains("Orders"), topics);
+    }
+
+    @Test
     void aStoreThatMayHaveTheOnlyCopyDoesNotStartOver() throws Exception {
         BrokerServer lost = group.startMaster("lost");
         group.startSlave("b", 1);
