@@ -401,6 +401,9 @@ final class Tally {
                 reader.repeats += got.size() - copies;
                 harm(reader, Harm.NOTICED, message.begun, lastOf(got), message + " came again");
             }
+            if (!message.isAcknowledged() || message.way == Way.ONE_WAY) {
+                return; // it may have waited in a cut link, and was stored only when that healed
+            }
             Way late = message.way.isHeldBack() ? message.way : group;
             at(late, message.ended).pause(got.get(0).millis - message.ended - late.delayMillis());
         }
