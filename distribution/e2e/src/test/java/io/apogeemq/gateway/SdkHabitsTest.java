@@ -230,6 +230,7 @@ class SdkHabitsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void whatAPushConsumerHeldComesAgainSoonAfterItHasLeft(boolean isOrderly) {
+        client.speaking("JAVA"); // others get no ordered batches
         String name = topicAndGroup("Left" + isOrderly, isOrderly);
         List.of("done", "open", "waiting").forEach(body -> client.send(message(name, body)));
         cluster.awaitStored(name, 3);
@@ -239,7 +240,7 @@ class SdkHabitsTest {
 
         leave(name);
 
-        try (Stubs successor = new Stubs(gateway)) {
+        try (Stubs successor = new Stubs(gateway).speaking("JAVA")) {
             List<Message> got = successor.receive(held, 2);
             assertEquals(List.of("open", "waiting"), bodies(got));
             got.forEach(it -> assertEquals(1, it.getSystemProperties().getDeliveryAttempt()));
