@@ -72,18 +72,10 @@ class DegradedLocksTest {
                         new Members(areEnough, mayBeReplaced),
                         timer,
                         Clock.SYSTEM);
-        HostAddress host = HostAddress.of(new byte[4], 1);
         try (MessageStore store = StoreFixture.open(StoreFixture.config(directory))) {
             CompletableFuture<Integer> answer = new CompletableFuture<>();
 
-            new LockJournal(
-                            new QueueLocks(Clock.SYSTEM),
-                            store,
-                            host,
-                            policy,
-                            () -> false,
-                            timer,
-                            Clock.SYSTEM)
+            journal(new QueueLocks(Clock.SYSTEM), store, policy)
                     .locked(
                             new LockBatchRequestBody("G", "first", QUEUES, false),
                             new CodeReply(answer::complete),
@@ -92,10 +84,14 @@ class DegradedLocksTest {
             assertEquals(code, BrokerFixture.get(answer), trouble);
             QueueLocks ofSuccessor = new QueueLocks(Clock.SYSTEM);
             BrokerFixture.get(store.dispatched().reach(store.offsets().max()));
-            new LockJournal(ofSuccessor, store, host, policy, () -> false, timer, Clock.SYSTEM)
-                    .start(Runnable::run);
+            journal(ofSuccessor, store, policy).start(Runnable::run);
             assertEquals(List.of(), ofSuccessor.lock("G", "second", QUEUES, Account.UNLIMITED));
         }
+    }
+
+    private LockJournal journal(QueueLocks locks, MessageStore store, AckPolicy policy) {
+        HostAddress host = HostAddress.of(new byte[4], 1);
+        return new LockJournal(locks, store, host, policy, () -> false, timer, Clock.SYSTEM);
     }
 
     /** Apache's client does not repeat it. */
@@ -110,22 +106,13 @@ class DegradedLocksTest {
                         new Members(true, false),
                         timer,
                         Clock.SYSTEM);
-        HostAddress host = HostAddress.of(new byte[4], 1);
         var first = new LockBatchRequestBody("G", "first", QUEUES, false);
         try (MessageStore store = StoreFixture.open(StoreFixture.config(directory))) {
-            new LockJournal(
-                            new QueueLocks(Clock.SYSTEM),
-                            store,
-                            host,
-                            policy,
-                            () -> false,
-                            timer,
-                            Clock.SYSTEM)
+            journal(new QueueLocks(Clock.SYSTEM), store, policy)
                     .locked(first, new CodeReply(code -> {}), AckPolicy.Answers.PLAIN::safe);
             BrokerFixture.get(store.dispatched().reach(store.offsets().max()));
             var locks = new QueueLocks(Clock.SYSTEM);
-            var successor =
-                    new LockJournal(locks, store, host, policy, () -> false, timer, Clock.SYSTEM);
+            var successor = journal(locks, store, policy);
             var restoring = new CompletableFuture<Runnable>();
             successor.start(restoring::complete);
 
