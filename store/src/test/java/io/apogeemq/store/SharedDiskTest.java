@@ -3,6 +3,7 @@ package io.apogeemq.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.CapturedLog;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.file.Neighbours;
@@ -11,6 +12,7 @@ import io.apogeemq.store.flush.FlushConfig;
 import io.apogeemq.store.retention.DiskRoom;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -154,6 +156,24 @@ class SharedDiskTest {
         assertEquals(DiskRoom.TIGHT, busy.retention().roomToLead());
         roundsAt(79, 1);
         assertEquals(DiskRoom.AMPLE, busy.retention().roomToLead());
+    }
+
+    @Test
+    void aReplicaWithoutItsMastersTablesLogsTheTrueAgeOfADeletedFile() {
+        long storedAt = clock.millis();
+        open(Map.of("busy", 1, "quiet", 2));
+        busy.retention().makeRoomBelow(busy.offsets().max());
+
+        try (var log = new CapturedLog()) {
+            roundsAt(86, 1);
+
+            String line =
+                    log.lines().stream()
+                            .filter(it -> it.matches("log file deleted.*busy.*"))
+                            .findFirst()
+                            .orElseThrow();
+            assertTrue(line.endsWith("lastMessage=" + Instant.ofEpochMilli(storedAt)), line);
+        }
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -179,10 +180,16 @@ class ElectableMembersTest {
         startPair(SMALL_FILES);
         List<String> sent = new ArrayList<>(traffic.send(0, 500));
 
+        try (var live = new LiveTraffic(group.nameServers())) {
+            live.awaitAll();
+            group.disk("a").fillTo(87);
+            soon().until(() -> !hasFirstFile("a") || group.status(group.member("b")).isMaster());
+            live.awaitAll();
+            assertEquals(Set.of(), live.failures());
+        }
         group.disk("a").fillTo(95);
-        soon().until(() -> !hasFirstFile("a") || group.status(group.member("b")).isMaster());
-        assertTrue(hasFirstFile("a"));
         group.awaitSuccessor(group.member("b"));
+        assertTrue(hasFirstFile("a"));
         sent.addAll(traffic.send(500, 5));
         assertEquals(sent, traffic.consume(sent.size()));
         assertTrue(elect(1).err().contains("short of disk space"));

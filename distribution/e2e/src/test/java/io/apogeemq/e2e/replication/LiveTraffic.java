@@ -24,6 +24,7 @@ final class LiveTraffic implements AutoCloseable {
 
     private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
     private final Set<String> consumed = ConcurrentHashMap.newKeySet();
+    private final Set<String> failures = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService sender = Executors.newSingleThreadScheduledExecutor();
     private final ClientConnections connections;
     private final Producer producer;
@@ -64,7 +65,7 @@ final class LiveTraffic implements AutoCloseable {
             producer.send(message.build());
             acknowledged.add(body);
         } catch (ClientException e) {
-            // There is no master now; the message may be missing.
+            failures.add(e.toString()); // there is no master now, and the message may be missing
         }
     }
 
@@ -85,6 +86,10 @@ final class LiveTraffic implements AutoCloseable {
                     return missing.isEmpty();
                 },
                 () -> "not consumed: " + missing);
+    }
+
+    Set<String> failures() {
+        return Set.copyOf(failures);
     }
 
     @Override
