@@ -15,12 +15,15 @@ import org.slf4j.LoggerFactory;
  * cleanly.
  *
  * <pre>
- * text, one a line: process id, as the peer writes it; the {@link PageCacheId}, if known
+ * text, one a line: process id, as the peer writes it; the {@link PageCacheId}, if known,
+ * and before it "truncated " if only the log has changed since a clean stop
  * </pre>
  */
 public final class AbortMarker {
 
     private static final Logger log = LoggerFactory.getLogger(AbortMarker.class);
+
+    private static final String TRUNCATED = "truncated ";
 
     private final StoreFiles files;
     private final Path path;
@@ -55,6 +58,20 @@ public final class AbortMarker {
     /** The same, but the next start trusts nothing that was not flushed. */
     public void putAsAfterPowerCut() throws IOException {
         put("");
+    }
+
+    /**
+     * Call before the log is truncated. The next start goes on as after a power cut, but after a clean stop it
+     * {@link #wasOnlyTruncated may trust} the queue entries that the stop has written.
+     */
+    public void putForTruncation(PageCacheId cache) throws IOException {
+        put(!isPresent() || wasOnlyTruncated(cache) ? TRUNCATED + cache.text() : "");
+    }
+
+    /** Whether the store was closed cleanly, and nothing but truncations of the log have followed in this page cache. */
+    public boolean wasOnlyTruncated(PageCacheId cache) {
+        String text = pageCacheId();
+        return text.startsWith(TRUNCATED) && cache.isSameAs(text.substring(TRUNCATED.length()));
     }
 
     private void put(String pageCacheId) throws IOException {

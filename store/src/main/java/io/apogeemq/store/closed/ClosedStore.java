@@ -204,7 +204,7 @@ public final class ClosedStore {
 
     /** Before the log is cut, or the old offsets would vouch for the records that come next. */
     private void distrust(long logEnd) throws IOException {
-        new AbortMarker(files, layout.abortFile()).putAsAfterPowerCut();
+        new AbortMarker(files, layout.abortFile()).putForTruncation(PageCacheId.of(files, layout));
         StoreCheckpoint checkpoint = StoreCheckpoint.read(files, layout.checkpointFile());
         StoreCheckpoint.Found found = checkpoint.found();
         if (found.flushedOffset() > logEnd) {

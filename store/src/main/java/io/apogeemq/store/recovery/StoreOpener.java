@@ -299,8 +299,17 @@ public final class StoreOpener {
         // A crash may have interrupted the replacement of the file.
         reportLostFiles(found, written, !isRegistryIntact && !crashed, damage);
         String pageCacheId = crashed ? abortMarker.pageCacheId() : registered.pageCacheId();
-        boolean sameCache = PageCacheId.of(files, layout).isSameAs(pageCacheId);
-        Plan plan = plan(segments, found, registered, crashed, sameCache);
+        PageCacheId cache = PageCacheId.of(files, layout);
+        boolean sameCache = cache.isSameAs(pageCacheId);
+        boolean wasOnlyTruncated = abortMarker.wasOnlyTruncated(cache);
+        // Data written but not flushed by a clean stop survives as long as the page cache.
+        boolean isInFiles =
+                cache.isSameAs(registered.pageCacheId())
+                        && (wasOnlyTruncated
+                                || !crashed
+                                        && registered.asOfPhysicalOffset()
+                                                == found.flushedOffset());
+        Plan plan = plan(segments, found, registered, crashed, isInFiles);
         LastStop lastStop =
                 new LastStop(
                         plan.isClean(),
@@ -311,10 +320,12 @@ public final class StoreOpener {
                         plan.writtenBelow(),
                         !sameCache && !(plan.isClean() && isAllOnDisk(found)),
                         found.indexTimestamp());
-        if (!crashed) {
+        if (wasOnlyTruncated) {
+            abortMarker.putAsAfterPowerCut(); // this start may cut the queue files
+        } else if (!crashed) {
             // Files change from here on: an interrupted start counts as a crash.
             if (sameCache || !lastStop.mayHaveLost() || registered.queues().isEmpty()) {
-                abortMarker.put(PageCacheId.of(files, layout));
+                abortMarker.put(cache);
             } else {
                 abortMarker.putAsAfterPowerCut(); // the queue files may still be torn
             }
@@ -394,13 +405,17 @@ public final class StoreOpener {
         }
     }
 
-    /** Plans the recovery from the checkpoint: ours has offsets, RocketMQ's only times. */
+    /**
+     * Plans the recovery from the checkpoint: ours has offsets, RocketMQ's only times.
+     *
+     * @param isInFiles whether the queue files have all that the registry counts, flushed or not
+     */
     private Plan plan(
             MappedFileQueue segments,
             StoreCheckpoint.Found found,
             QueueRegistry.Content registered,
             boolean crashed,
-            boolean sameCache) {
+            boolean isInFiles) {
         long lengthsKnownBelow = registered.asOfPhysicalOffset();
         long min = segments.first().firstOffset();
         if (!found.wasChanged() && isOutdated(segments, found, registered, crashed)) {
@@ -410,8 +425,7 @@ public final class StoreOpener {
             long logEnd = Math.min(segments.last().endOffset(), found.flushedOffset());
             long known = Math.min(found.queuesOffset(), lengthsKnownBelow);
             long forced = Math.max(min, Math.min(known, logEnd));
-            // Data written but not flushed by a clean stop survives as long as the page cache.
-            boolean isInFiles = !crashed && sameCache && lengthsKnownBelow == found.flushedOffset();
+
             long written =
                     isInFiles ? Math.max(forced, Math.min(lengthsKnownBelow, logEnd)) : forced;
             return new Plan(!crashed, forced, written, written);
