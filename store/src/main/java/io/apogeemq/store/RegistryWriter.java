@@ -34,8 +34,11 @@ final class RegistryWriter implements CheckpointThread.QueueLengths {
     /** Registries up to this size are written at every checkpoint. */
     private static final int SMALL_BYTES = 64 * 1024;
 
-    /** Larger ones are written when the log has grown by this many times their size. */
-    private static final int LOG_PER_BYTE = 16;
+    /** Larger ones are written when the log has grown by this many times their size, since each row costs a read. */
+    private static final int LOG_PER_BYTE = 128;
+
+    /** That growth is at most this part of a log file. */
+    private static final int LEAST_WRITES_PER_LOG_FILE = 8;
 
     private final QueueRegistry registry;
     private final CommitLog commitLog;
@@ -69,8 +72,13 @@ final class RegistryWriter implements CheckpointThread.QueueLengths {
     public void record(long onDiskBelow) throws IOException {
         lock.lock();
         try {
-            long pause = (long) LOG_PER_BYTE * Math.max(0, writtenBytes - SMALL_BYTES);
-            if (onDiskBelow > writtenBelow + pause) {
+            long fileBytes = commitLog.currentFile().fileBytes();
+            long pause =
+                    Math.min(
+                            fileBytes / LEAST_WRITES_PER_LOG_FILE,
+                            (long) LOG_PER_BYTE * Math.max(0, writtenBytes - SMALL_BYTES));
+            boolean freesAFile = onDiskBelow / fileBytes > writtenBelow / fileBytes;
+            if (onDiskBelow > writtenBelow + pause || freesAFile) {
                 // Many queues take seconds. If a deletion waits, the next round does it.
                 BooleanSupplier goesOn = () -> pause == 0 || !lock.hasQueuedThreads();
                 List<Queue> all =

@@ -58,6 +58,9 @@ public interface DerivedStore extends DispatchTarget, AutoCloseable {
     /** Drops what it keeps by topic of the records below a physical offset. */
     default void deleteTopicBelow(String topic, long physicalOffset) throws IOException {}
 
+    /** Retention waits until the records below a physical offset are durably included. Any thread. */
+    default void hurryBelow(long physicalOffset) {}
+
     /** What an operator should know; usually empty. */
     default String trouble() {
         return "";

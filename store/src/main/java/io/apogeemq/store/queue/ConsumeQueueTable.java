@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * All ConsumeQueues of the store.
  *
  * <p>The cost of a record, or of an idle second, does not depend on the number of queues: entries
- * are buffered in memory up to a limit, and queues are flushed oldest first within a time budget.
+ * are buffered in memory up to a limit, and queues are flushed oldest first.
  *
  * <p>Threads: the dispatch thread creates and deletes queues; any thread looks them up. {@link
  * #forceProgress} runs on the checkpoint thread; {@code removal} excludes deletion during a flush,
@@ -45,19 +46,8 @@ public final class ConsumeQueueTable implements DerivedStore {
     /** Further ones are only logged, until these are taken. */
     private static final int MAX_DISPLACED = 1000;
 
-    /** A few queues wait for at most this many checkpoints, which is a minute by default. */
-    private static final int ROUNDS_PER_FORCE = 12;
-
-    /** Many wait longer, so that light traffic costs about so many flushes for each checkpoint. */
-    private static final int FORCES_PER_ROUND = 5;
-
-    private static final int MOST_ROUNDS_PER_FORCE = 60 * ROUNDS_PER_FORCE;
-
     /** So many queues are written before the first is flushed: they share the flushes of folders and of the file system's journal. */
     private static final int GROUP = 32;
-
-    /** The checkpoint and a stop wait for the end of a round. */
-    private static final long LONGEST_ROUND_NANOS = 1_000_000_000;
 
     /** Intact messages that have lost their entries, and the physical offsets between which they lie. */
     public record Displaced(String topic, long messages, long from, long to) {}
@@ -76,6 +66,7 @@ public final class ConsumeQueueTable implements DerivedStore {
     private final EntryRepair repair;
     private final DirtyQueues dirty = new DirtyQueues();
     private final Tails tails;
+    private final FlushPace pace;
 
     /** Fair, or a deletion would hold up the dispatch for a whole round of flushes. */
     private final ReentrantLock removal = new ReentrantLock(true);
@@ -83,13 +74,9 @@ public final class ConsumeQueueTable implements DerivedStore {
     private final ConcurrentHashMap<String, ConsumeQueue[]> topics = new ConcurrentHashMap<>();
 
     // confined to the checkpoint thread, later to the closing one
-    private int roundsSinceDue;
-    private long dueBelow; // the entries of records below are to be flushed
     private List<ConsumeQueue> forcedLastTime = List.of();
-    private long dispatchedLastTime;
 
     private volatile boolean isBehind; // written by the checkpoint thread
-
     private volatile LastStop loadedAs; // written by the opening thread
     private volatile long completeBelow; // written by the opening thread, then left alone
 
@@ -116,6 +103,7 @@ public final class ConsumeQueueTable implements DerivedStore {
         this.clock = clock;
         this.queueFiles = new QueueFiles(files, config.fileBytes(), config.openFiles());
         this.tails = new Tails(config.mostTailBytes(), files.neighbours());
+        this.pace = new FlushPace(config);
         this.repair = new EntryRepair(logView, queueFiles, removal);
     }
 
@@ -622,38 +610,29 @@ public final class ConsumeQueueTable implements DerivedStore {
         }
     }
 
-    /**
-     * Flushes the queues that have waited longest, as many as the time budget allows. The budget is
-     * larger while messages arrive, because the log to replay after a crash then grows.
-     *
-     * <p>Under light traffic it leaves out most rounds: each queue would cost a flush for a few entries,
-     * which a start restores from the log in a moment.
-     */
+    /** Flushes the queues that have waited longest, as many as the {@link FlushPace} asks for and has time for. */
     @Override
     public long forceProgress(long dispatchedBelow) throws IOException {
-        boolean isIdle = dispatchedBelow == dispatchedLastTime;
-        dispatchedLastTime = dispatchedBelow;
-        long onDiskBelow = onDiskBelow(dispatchedBelow);
-        if (isIdle
-                || dispatchedBelow - onDiskBelow >= config.unforcedLogBytes()
-                || ++roundsSinceDue >= roundsPerForce()) {
-            roundsSinceDue = 0;
-            dueBelow = dispatchedBelow;
-        } else if (onDiskBelow >= dueBelow) {
-            isBehind = false;
-            return onDiskBelow;
+        forcedLastTime.forEach(ConsumeQueue::releaseTailIfIdle);
+        forcedLastTime = List.of();
+        pace.beginRound(dispatchedBelow, onDiskBelow(dispatchedBelow), dirty.size());
+        if (pace.isDue(onDiskBelow(dispatchedBelow))) {
+            forceOldest(
+                    spentNanos -> {
+                        pace.flushedOne();
+                        long onDiskBelow = onDiskBelow(dispatchedBelow);
+                        return pace.isDue(onDiskBelow)
+                                && spentNanos < pace.budgetNanos(onDiskBelow);
+                    });
         }
-        onDiskBelow =
-                forceOldest(
-                        dispatchedBelow,
-                        isIdle ? config.idleForceNanos() : config.busyForceNanos());
-        isBehind = isBehind && onDiskBelow < dueBelow; // busy queues are dirty again at once
+        long onDiskBelow = onDiskBelow(dispatchedBelow);
+        isBehind = pace.isDue(onDiskBelow);
         return onDiskBelow;
     }
 
-    private int roundsPerForce() {
-        return Math.min(
-                MOST_ROUNDS_PER_FORCE, Math.max(ROUNDS_PER_FORCE, dirty.size() / FORCES_PER_ROUND));
+    @Override
+    public void hurryBelow(long physicalOffset) {
+        pace.hurryBelow(physicalOffset);
     }
 
     @Override
@@ -663,11 +642,7 @@ public final class ConsumeQueueTable implements DerivedStore {
 
     @Override
     public boolean isFarBehind() {
-        return isFarBehind(dispatchedLastTime) && !hasForceFailed();
-    }
-
-    private boolean isFarBehind(long dispatchedBelow) {
-        return dispatchedBelow - onDiskBelow(dispatchedBelow) > config.mostUnforcedLogBytes();
+        return pace.isOverdue(onDiskBelow(Long.MAX_VALUE)) && !hasForceFailed();
     }
 
     /**
@@ -676,7 +651,8 @@ public final class ConsumeQueueTable implements DerivedStore {
      */
     @Override
     public long finish(long dispatchedBelow) throws IOException {
-        long complete = forceOldest(dispatchedBelow, config.lastForceNanos());
+        forceOldest(spentNanos -> spentNanos < config.lastForce().toNanos());
+        long complete = onDiskBelow(dispatchedBelow);
         for (Optional<DirtyQueues.Listed> next = dirty.poll();
                 next.isPresent();
                 next = dirty.poll()) {
@@ -685,14 +661,18 @@ public final class ConsumeQueueTable implements DerivedStore {
         return complete;
     }
 
-    /** Flushes at least one queue, but none after a failed flush. */
-    private long forceOldest(long dispatchedBelow, long budgetNanos) throws IOException {
+    /**
+     * Flushes at least one queue, but none after a failed flush.
+     *
+     * @param goesOn is asked after each queue, with the time that has been spent
+     */
+    private void forceOldest(LongPredicate goesOn) throws IOException {
         long start = clock.nanoTime();
         int waiting = dirty.size();
         List<ConsumeQueue> forced = new ArrayList<>();
         Set<Path> forcedParents = new HashSet<>();
-        boolean hasTime = true;
-        while (forced.size() < waiting && hasTime && !queueFiles.hasForceFailed()) {
+        boolean wantsMore = true;
+        while (forced.size() < waiting && wantsMore && !queueFiles.hasForceFailed()) {
             if (forced.size() % GROUP == 0) {
                 writeOldest();
                 forcedParents.clear();
@@ -700,16 +680,9 @@ public final class ConsumeQueueTable implements DerivedStore {
             DirtyQueues.Listed oldest = dirty.poll().orElseThrow();
             forceOut(oldest, forcedParents);
             forced.add(oldest.queue());
-            hasTime =
-                    clock.nanoTime() - start
-                            < (isFarBehind(dispatchedBelow) ? LONGEST_ROUND_NANOS : budgetNanos);
-        }
-        for (ConsumeQueue queue : forcedLastTime) {
-            queue.releaseTailIfIdle();
+            wantsMore = goesOn.test(clock.nanoTime() - start);
         }
         forcedLastTime = forced;
-        isBehind = forced.size() < waiting;
-        return dirty.completeBelow(dispatchedBelow);
     }
 
     private void writeOldest() throws IOException {

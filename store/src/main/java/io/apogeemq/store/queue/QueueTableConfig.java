@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param fileBytes size of a queue file, a multiple of the entry size
  * @param openFiles maximum number of open files
  * @param mostTailBytes maximum memory for the newest entries of all stores in the process
- * @param unforcedLogBytes while messages arrive, the queues are flushed when the log is this far ahead of them
+ * @param unforcedLogBytes while messages arrive, a few queues are flushed when the log is this far ahead of them; see {@link FlushPace}
  * @param mostUnforcedLogBytes beyond this lag, they are flushed without pauses
  * @param busyForce maximum duration of a flush round while messages arrive
  * @param idleForce the same while none arrive
@@ -41,17 +41,5 @@ public record QueueTableConfig(
                 Duration.ofMillis(100),
                 Duration.ofMillis(30),
                 Duration.ofSeconds(1));
-    }
-
-    long busyForceNanos() {
-        return busyForce.toNanos();
-    }
-
-    long idleForceNanos() {
-        return idleForce.toNanos();
-    }
-
-    long lastForceNanos() {
-        return lastForce.toNanos();
     }
 }

@@ -448,6 +448,7 @@ public final class RetentionTask implements AutoCloseable {
                         notNeededBelow.getAsLong(),
                         replicasFrom.getAsLong(),
                         isRequested);
+
         List<RetentionPlan.LogFile> oldest = oldestFiles(now, situation.notNeededBelow(), millis);
         neighbours.publishOldest(
                 oldest.isEmpty() ? Neighbours.NO_FILE : oldest.get(0).lastStoreTimestamp(),
@@ -483,6 +484,9 @@ public final class RetentionTask implements AutoCloseable {
                                 guard.isRefusing(),
                                 !harmless.isEmpty() && !free.isEmpty(),
                                 now);
+        if (needsRoom || room != DiskRoom.AMPLE) {
+            hurryOldestFile();
+        }
         double withOneMoreFile =
                 situation.fullest()
                         + (double) commitLog.currentFile().fileBytes()
@@ -490,6 +494,14 @@ public final class RetentionTask implements AutoCloseable {
         boolean isFarFromLimit = DiskRoom.of(withOneMoreFile, false, false, now) == DiskRoom.AMPLE;
         roomToLead = room == DiskRoom.AMPLE && !isFarFromLimit ? DiskRoom.TIGHT : room;
         return role == endedRoles.get() ? free : List.of(); // or it may have missed a holder
+    }
+
+    /** Many queues lag by up to half a log file, which a small disk can't wait for. */
+    private void hurryOldestFile() {
+        long end = commitLog.files().first().endOffset();
+        if (end <= commitLog.writtenOffset()) {
+            derived.forEach(it -> it.hurryBelow(end));
+        }
     }
 
     private RetentionPlan.LogFile agelessUnlessKnown(RetentionPlan.LogFile file) {

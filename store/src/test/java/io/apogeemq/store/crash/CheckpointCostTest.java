@@ -33,6 +33,83 @@ class CheckpointCostTest {
         }
     }
 
+    /** A round of flushes takes half a log file. Flushing all queues for each sixteenth would be eight times as many. */
+    @Test
+    void manyBusyQueuesAreFlushedAtThePaceOfTheLog() throws IOException {
+        int queues = 9000;
+        int fileBytes = 16 << 20;
+        try (OldStore old = new OldStore(Kind.PLAIN, queues, fileBytes)) {
+            old.send(queues, 0, queues);
+            old.checkpoint();
+            old.disk.meter().start();
+            long from = old.store.offsets().max();
+            long mostAtOnce = 0;
+            for (int round = 0; old.store.offsets().max() < from + fileBytes; round++) {
+                long before = old.disk.meter().count(Work.FLUSHES, old.queueFolder());
+                old.send(1000, round % 9 * 1000, round % 9 * 1000 + 1000);
+                old.checkpoint();
+                mostAtOnce =
+                        Math.max(
+                                mostAtOnce,
+                                old.disk.meter().count(Work.FLUSHES, old.queueFolder()) - before);
+            }
+
+            long flushes = old.disk.meter().count(Work.FLUSHES, old.queueFolder());
+            assertTrue(flushes > queues && flushes <= 2.1 * queues, "flushes: " + flushes);
+            assertTrue(mostAtOnce <= queues / 20, "flushes for one checkpoint: " + mostAtOnce);
+            old.cutPower(1);
+            old.start();
+            long scanned = old.store.recordsScannedAtOpen();
+            assertTrue(scanned * 300 <= fileBytes / 16 * 11, "records scanned: " + scanned);
+            old.assertHasEveryMessage();
+        }
+    }
+
+    @Test
+    void aDiskThatFillsDoesNotWaitForTheLagOfManyQueues() throws IOException {
+        int queues = 9000;
+        int fileBytes = 4 << 20;
+        try (OldStore old = new OldStore(Kind.PLAIN, queues, fileBytes)) {
+            old.send(queues, 0, queues);
+            old.fillDisk();
+            for (int round = 0; old.store.offsets().min() == 0; round++) {
+                assertTrue(
+                        old.store.offsets().max() < fileBytes + fileBytes / 16,
+                        "the first file stays");
+                old.send(100, round % 90 * 100, round % 90 * 100 + 100);
+                old.checkpoint();
+            }
+            old.cutPower(1);
+            old.start();
+            old.assertHasEveryMessage();
+        }
+    }
+
+    /** A replica whose log is longer than that of the next master is needed at once. */
+    @ParameterizedTest
+    @EnumSource(Kind.class)
+    void aTruncationAfterACleanStopReplaysNothing(Kind kind) throws IOException {
+        try (OldStore old = new OldStore(kind, 30)) {
+            old.send(300, 0, 30);
+            old.rest();
+            old.send(300, 0, 25);
+            long end = old.store.offsets().max();
+            old.send(20, 20, 30);
+            old.stop();
+            old.truncate(end);
+            old.start();
+
+            if (kind != Kind.LIGHT) { // their snapshot is newer than the log
+                assertEquals(0, old.store.recordsScannedAtOpen());
+            }
+            old.assertHasEveryMessage();
+            old.send(30, 0, 30);
+            old.cutPower(1);
+            old.start();
+            old.assertHasEveryMessage();
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "PACKED"})
     void aCheckpointReadsOnlyTheEndOfAQueue(Kind kind) throws IOException {

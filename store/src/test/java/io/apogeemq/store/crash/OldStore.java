@@ -13,6 +13,7 @@ import io.apogeemq.store.closed.ClosedStore;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.index.IndexConfig;
+import io.apogeemq.store.retention.RetentionConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /** A store with a history on a simulated disk, and what may happen to it. Confined to one thread. */
@@ -128,6 +130,23 @@ final class OldStore implements AutoCloseable {
         store.retention().change(config.retention());
         assertEquals(
                 store.offsets().max() / LOG_FILE_BYTES * LOG_FILE_BYTES, store.offsets().min());
+    }
+
+    /** From now on each log file is deleted as soon as it may be, and no send is refused. */
+    void fillDisk() {
+        store.retention()
+                .change(
+                        new RetentionConfig(
+                                Duration.ofHours(72),
+                                Set.of(4),
+                                Duration.ofSeconds(1),
+                                0.2,
+                                0.3,
+                                0.99,
+                                true,
+                                10,
+                                Duration.ofMillis(10),
+                                0));
     }
 
     void slowDownFlushes(long millis) {
