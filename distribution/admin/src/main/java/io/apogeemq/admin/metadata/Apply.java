@@ -35,7 +35,7 @@ import org.apache.commons.cli.Option;
 /**
  * Gives a cluster the settings, topics, groups and users of YAML files. Nothing is changed unless all files are valid and all masters answer.
  *
- * <p>Threads: the main thread, and one for each replica set, which has one request under way.
+ * <p>Threads: the main thread, and one for each replica set, with more for its users.
  */
 public final class Apply {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -141,7 +141,8 @@ public final class Apply {
         List<ApplyPlan.Undeclared> undeclared = plan.undeclared();
         Targets targets = Targets.ofAddresses(plan.addresses());
         if (!isDryRun) {
-            targets.together(call.fanout(), address -> plan.applyTo(address, this::warnOnce));
+            targets.together(
+                    call.fanout(), address -> plan.applyTo(address, call.fanout(), this::warnOnce));
             targets.together(call.fanout(), address -> plan.applyToSigner(address, this::warnOnce));
         }
         noteMade(plan, targets.done());

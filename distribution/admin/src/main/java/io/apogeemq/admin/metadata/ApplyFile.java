@@ -1,5 +1,6 @@
 package io.apogeemq.admin.metadata;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.client.admin.AdminClient;
@@ -94,7 +95,7 @@ public final class ApplyFile {
             plan.notes().forEach(warnings);
             plan.undeclaredValues().forEach(warnings);
             plan.fixOrders();
-            plan.applyTo(address, warnings);
+            plan.applyTo(address, new Fanout(), warnings);
             return plan.changes().size();
         }
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.admin.metadata;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.operation.TopicSpread;
 import io.apogeemq.admin.operation.UserEdit;
@@ -204,7 +205,7 @@ final class ApplyPlan {
     }
 
     /** Leaves out the user who signs. */
-    void applyTo(String address, Consumer<String> warnings) {
+    void applyTo(String address, Fanout fanout, Consumer<String> warnings) {
         // First, because a topic's retention may need the longer fileReservedTime.
         settings.values().forEach(it -> it.applyTo(address, warnings));
         if (!users.containsKey(address)) {
@@ -216,7 +217,7 @@ final class ApplyPlan {
             admin.growth().putSettings(address, inherited);
         }
         tables.of(address).applyTo(admin, address, MOST_IN_A_REQUEST);
-        users.get(address).applyToOthers(warnings);
+        users.get(address).applyToOthers(fanout, warnings);
     }
 
     /** Call when all sets have the rest: they soon learn a new password from each other, and refuse the old one. */

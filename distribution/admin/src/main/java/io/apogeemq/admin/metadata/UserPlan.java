@@ -1,11 +1,13 @@
 package io.apogeemq.admin.metadata;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.operation.UserEdit;
 import io.apogeemq.client.admin.Users;
 import io.apogeemq.common.access.PolicyType;
 import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.UserType;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.protocol.user.AclInfo;
 import io.apogeemq.remoting.protocol.user.UserInfo;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,13 +30,17 @@ final class UserPlan {
     /** For so many, a request each is cheaper than the list of all rules. */
     private static final int FEW_USERS = 10;
 
+    /** A master flushes its log before it answers, so users who are changed together share the flushes. */
+    private static final int USERS_AT_ONCE = 16;
+
     private final Users users;
     private final String address;
     private final List<ImportPlan.Change> changes = new ArrayList<>();
-    private final List<Supplier<String>> steps = new ArrayList<>(); // each returns a warning
+    private final List<Supplier<String>> steps =
+            new ArrayList<>(); // of the user being planned; each returns a warning
+    private final List<List<Supplier<String>>> stepsOfOthers = new ArrayList<>(); // by user
     private final List<String> notes = new ArrayList<>();
-    private final List<UserEdit> editedSuperUsers = new ArrayList<>();
-    private int stepsOfOthers; // those before the signer's
+    private final List<UserEdit> editedSuperUsers = new CopyOnWriteArrayList<>();
 
     /** @param signer comes last, since its new password ends the one that this run signs with */
     UserPlan(
@@ -74,8 +81,9 @@ final class UserPlan {
             } else {
                 create(user);
             }
-            if (!edit.name().equals(signer)) {
-                stepsOfOthers = steps.size();
+            if (!edit.name().equals(signer) && !steps.isEmpty()) {
+                stepsOfOthers.add(List.copyOf(steps));
+                steps.clear();
             }
         }
     }
@@ -99,12 +107,32 @@ final class UserPlan {
         return editedSuperUsers;
     }
 
-    void applyToOthers(Consumer<String> warnings) {
-        take(steps.subList(0, stepsOfOthers), warnings);
+    /** A failure is thrown when no request is under way any more. */
+    void applyToOthers(Fanout fanout, Consumer<String> warnings) {
+        for (int from = 0; from < stepsOfOthers.size(); from += USERS_AT_ONCE) {
+            var some =
+                    stepsOfOthers.subList(
+                            from, Math.min(stepsOfOthers.size(), from + USERS_AT_ONCE));
+            for (Optional<MqException> failure : fanout.each(some, it -> attempt(it, warnings))) {
+                if (failure.isPresent()) {
+                    throw failure.get();
+                }
+            }
+        }
+    }
+
+    private Optional<MqException> attempt(
+            List<Supplier<String>> ofUser, Consumer<String> warnings) {
+        try {
+            take(ofUser, warnings);
+            return Optional.empty();
+        } catch (MqException e) {
+            return Optional.of(e);
+        }
     }
 
     void applyToSigner(Consumer<String> warnings) {
-        take(steps.subList(stepsOfOthers, steps.size()), warnings);
+        take(steps, warnings); // the signer was planned last
     }
 
     private void take(List<Supplier<String>> part, Consumer<String> warnings) {
