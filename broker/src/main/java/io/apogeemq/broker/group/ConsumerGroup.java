@@ -247,7 +247,7 @@ public final class ConsumerGroup {
 
     /** The members that get queues. An idle one would leave its share unread. */
     private Collection<ConsumerMember> sharers() {
-        return members.values().stream().allMatch(it -> topicsOf(it).isEmpty())
+        return members.values().stream().noneMatch(this::hasTopics)
                 ? members.values()
                 : members.values().stream()
                         .filter(it -> !it.isIdle() && (isBroadcasting() || !it.hasOwnGroup()))
@@ -264,9 +264,11 @@ public final class ConsumerGroup {
             return clientIds(sharers(), any -> true);
         }
         member.noteDividing();
-        boolean isNarrowed = !member.isIdle() && isSplitByTopic();
+        if (member.isIdle() || !isSplitByTopic()) {
+            return clientIds(sharers(), any -> true);
+        }
         Set<String> topics = topicsOf(member);
-        return clientIds(sharers(), it -> !isNarrowed || topicsOf(it).equals(topics));
+        return clientIds(sharers(), it -> topicsOf(it).equals(topics));
     }
 
     /** The same for one topic. A member without subscriptions may read any. */
@@ -288,6 +290,12 @@ public final class ConsumerGroup {
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** Copies no set, because a client asks for the members once for each of its topics. */
+    private boolean hasTopics(ConsumerMember member) {
+        Map<String, SubscriptionData> own = member.subscriptions();
+        return own.size() > (own.containsKey(GroupName.retryTopic(name)) ? 1 : 0);
     }
 
     private Set<String> topicsOf(ConsumerMember member) {

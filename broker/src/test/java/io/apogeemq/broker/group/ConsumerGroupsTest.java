@@ -6,16 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ConsumerGroupsTest {
@@ -34,6 +37,29 @@ class ConsumerGroupsTest {
         assertEquals("A || B", groups.find(GROUP).subscriptionOrNull("T").subString());
         assertNull(groups.find(GROUP).subscriptionOrNull("other"));
         assertEquals(List.of("c1"), groups.find(GROUP).clientIds());
+    }
+
+    @Test
+    void listingTheMembersCostsNoMoreForThousandsOfTopics() {
+        long few = bytesOfListing(3);
+
+        long many = bytesOfListing(3000);
+
+        assertTrue(many <= few + 1000, many + " bytes beside " + few);
+    }
+
+    private long bytesOfListing(int topics) {
+        var all =
+                IntStream.range(0, topics)
+                        .mapToObj(it -> subscription("T" + it, "*", 1))
+                        .toArray(SubscriptionData[]::new);
+        groups.join(connection.client("c1"), data(all), 0);
+        ConsumerGroup group = groups.find(GROUP);
+        assertEquals(List.of("c1"), group.clientIdsFor(connection));
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        var unused = group.clientIdsFor(connection);
+        return threads.getCurrentThreadAllocatedBytes() - before;
     }
 
     @Test
