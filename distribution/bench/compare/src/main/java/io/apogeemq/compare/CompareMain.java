@@ -54,6 +54,12 @@ public final class CompareMain {
         }
         if (settings.hasUsualRival()) {
             folders.add(settings.results().resolve(scenario.name()));
+            scenario.kafka()
+                    .ifPresent(
+                            any ->
+                                    folders.add(
+                                            settings.results()
+                                                    .resolve(scenario.name() + ".kafka")));
         }
         if (settings.hasFloor() && scenario.floor().isPresent()) {
             folders.add(settings.results().resolve(scenario.name() + ".floor"));

@@ -36,7 +36,8 @@ final class Comparison {
         this.folder = folder;
         boolean isCluster = scenario.plan().isCluster();
         rounds = settings.rounds().orElse(isCluster ? Method.MIN_ROUNDS : Method.DEFAULT_ROUNDS);
-        round = Duration.ofSeconds(settings.seconds().orElse(isCluster ? 10 : 5));
+        Duration usual = scenario.round().orElse(Duration.ofSeconds(isCluster ? 10 : 5));
+        round = Duration.ofSeconds(settings.seconds().orElse((int) usual.toSeconds()));
         loads = new Loads(settings.ours(), settings.data(), folder);
     }
 
@@ -56,6 +57,8 @@ final class Comparison {
                         it -> rivals.add(new Entry("the other build", scenario.ours(), it, false)));
         if (settings.hasUsualRival()) {
             rivals.add(new Entry("the rival", scenario.rival(), settings.ours(), false));
+            scenario.kafka()
+                    .ifPresent(it -> rivals.add(new Entry("Kafka", it, settings.ours(), false)));
         }
         if (settings.hasFloor()) {
             scenario.floor()

@@ -7,8 +7,10 @@ import io.apogeemq.compare.method.Method.Plan;
 import io.apogeemq.compare.method.Pace;
 import io.apogeemq.compare.method.Side;
 import io.apogeemq.compare.servers.GrpcFloor;
+import io.apogeemq.compare.servers.KafkaCluster;
 import io.apogeemq.compare.servers.Loads;
 import io.apogeemq.compare.servers.Product;
+import io.apogeemq.compare.servers.ReplicaSet;
 import io.apogeemq.compare.servers.Servers;
 import io.apogeemq.compare.servers.Site;
 import io.apogeemq.compare.servers.Starts;
@@ -21,15 +23,19 @@ import java.util.concurrent.Callable;
 /**
  * A named comparison.
  *
+ * @param kafka a second rival, with its own client
  * @param floor a server that only speaks the protocol
+ * @param round replaces the usual length of a round
  */
 record Scenario(
         String name,
         String description,
         Entrant ours,
         Entrant rival,
+        Optional<Entrant> kafka,
         Optional<Entrant> floor,
-        Plan plan) {
+        Plan plan,
+        Optional<Duration> round) {
     Scenario(String name, String description, Entrant ours, Entrant rival) {
         this(
                 name,
@@ -37,7 +43,9 @@ record Scenario(
                 ours,
                 rival,
                 Optional.empty(),
-                new Plan(Set.of(Pace.REGULAR), false));
+                Optional.empty(),
+                new Plan(Set.of(Pace.REGULAR), false),
+                Optional.empty());
     }
 
     /** Brings up one side. */
@@ -75,8 +83,23 @@ record Scenario(
                 plain.description,
                 plain.ours,
                 plain.rival,
+                Optional.empty(),
                 Optional.of(entrant(load, floor, Library.SDK)),
-                plain.plan);
+                plain.plan,
+                Optional.empty());
+    }
+
+    /** One broker of each product, of which only one runs at a time. */
+    static Scenario besideBoth(String name, Load load, Duration round) {
+        return new Scenario(
+                name,
+                load.description(),
+                entrant(load, new ReplicaSet(Product.APOGEEMQ, 1, ""), Library.APACHE),
+                entrant(load, new ReplicaSet(Product.APACHE, 1, ""), Library.APACHE),
+                Optional.of(entrant(load, new KafkaCluster(1), Library.KAFKA_EAGER)),
+                Optional.empty(),
+                new Plan(Set.of(Pace.REGULAR), true),
+                Optional.of(round));
     }
 
     static Scenario ofStarts(String name) {
@@ -89,11 +112,19 @@ record Scenario(
 
     Scenario at(Pace... paces) {
         return new Scenario(
-                name, description, ours, rival, floor, new Plan(Set.of(paces), plan.isCluster()));
+                name,
+                description,
+                ours,
+                rival,
+                kafka,
+                floor,
+                new Plan(Set.of(paces), plan.isCluster()),
+                round);
     }
 
     Scenario ofClusters() {
-        return new Scenario(name, description, ours, rival, floor, new Plan(plan.paces(), true));
+        return new Scenario(
+                name, description, ours, rival, kafka, floor, new Plan(plan.paces(), true), round);
     }
 
     private static Entrant starts(Product product) {

@@ -21,6 +21,7 @@ import io.apogeemq.compare.servers.OurCluster;
 import io.apogeemq.compare.servers.Product;
 import io.apogeemq.compare.servers.ReplicaSet;
 import io.apogeemq.compare.servers.Servers;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -72,6 +73,9 @@ final class Scenarios {
                         Library.FRAMES,
                         "flushDiskType=SYNC_FLUSH"),
                 Scenario.ofStarts("start"),
+                Scenario.besideBoth("few-topics", busy(3, rate), Duration.ofMinutes(1)),
+                // Our broker flushes each queue within 512 MiB of log.
+                Scenario.besideBoth("many-topics", busy(3000, rate), Duration.ofSeconds(210)),
                 besideKafka("kafka-ordinary", new Backlog(Kind.NORMAL, Bodies.SMALL)),
                 besideKafka("kafka-packed", new Backlog(Kind.PACKED, Bodies.SMALL)),
                 besideKafka("kafka-zstd", new Backlog(Kind.ZSTD, Bodies.ACCESS_LOG)),
@@ -83,6 +87,11 @@ final class Scenarios {
 
     private static Load production(int rate) {
         return new Traffic(Contents.mixedTopics(100, 3, 3), KIB, 16, rate);
+    }
+
+    /** With 12,000 partitions, Kafka answers too slowly for 16 senders to keep the rate. */
+    private static Load busy(int topics, OptionalInt rate) {
+        return new Traffic(Contents.plainTopics(topics, 4, 1), KIB, 128, rate.orElse(2000));
     }
 
     private static Load peak(int queues, int senders) {

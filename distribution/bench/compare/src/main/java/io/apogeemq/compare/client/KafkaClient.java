@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RoundRobinPartitioner;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -34,6 +35,9 @@ final class KafkaClient implements Client {
         settings.put("linger.ms", lingerMillis);
         settings.put("compression.type", topics.get(0).kind() == Topic.Kind.ZSTD ? "zstd" : "none");
         settings.put("compression.zstd.level", 1); // as our producer, or levels would be compared
+        if (topics.size() > 1) { // by default it stays with a partition until a batch is full
+            settings.put("partitioner.class", RoundRobinPartitioner.class);
+        }
         producer =
                 new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
     }

@@ -18,6 +18,15 @@ public record Contents(List<Topic> topics, int queues, List<String> groups)
         return new Contents(List.of(new Topic("topic", kind)), queues, groupNames(groups));
     }
 
+    public static Contents plainTopics(int topics, int queues, int groups) {
+        return new Contents(
+                IntStream.range(0, topics)
+                        .mapToObj(it -> new Topic("topic" + it, Topic.Kind.NORMAL))
+                        .toList(),
+                queues,
+                groupNames(groups));
+    }
+
     /** One topic in twenty has delayed messages, and one has transactions. */
     public static Contents mixedTopics(int topics, int queues, int groups) {
         return new Contents(

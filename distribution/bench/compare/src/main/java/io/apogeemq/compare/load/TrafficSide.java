@@ -3,11 +3,13 @@ package io.apogeemq.compare.load;
 import io.apogeemq.compare.client.Client;
 import io.apogeemq.compare.client.Library;
 import io.apogeemq.compare.client.Topic;
+import io.apogeemq.compare.method.Disk;
 import io.apogeemq.compare.method.Figure;
 import io.apogeemq.compare.method.Pace;
 import io.apogeemq.compare.method.Sample;
 import io.apogeemq.compare.method.Side;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -38,6 +40,11 @@ final class TrafficSide implements Side {
 
     /** Senders without a rate wait for the consumers beyond this many missing deliveries. */
     private static final int MAX_MISSING = 5_000;
+
+    /** A shorter round would miss the writes that Linux makes after half a minute. */
+    private static final Duration LONG_ROUND = Duration.ofMinutes(1);
+
+    private static final Duration WARM_UP = Duration.ofSeconds(10);
 
     private static final int HEAVY_RATE = 1000;
     private static final double HIGHEST_P99_MILLIS = 50;
@@ -102,12 +109,13 @@ final class TrafficSide implements Side {
             FreePages.touchFor(target.round());
         }
         return switch (pace) {
-            case HURRIED, OVERLOAD -> regular(Traffic.UNLIMITED);
+            case HURRIED, OVERLOAD ->
+                    regular(Traffic.UNLIMITED, isLong() ? WARM_UP : target.round());
             case COLD -> firstMinute();
             case HIGHEST -> highest();
             case IDLE -> idle();
             case HEAVY -> heavy();
-            case REGULAR -> regular(traffic.rate());
+            case REGULAR -> isLong() ? withWrites() : regular(traffic.rate(), target.round());
         };
     }
 
@@ -120,8 +128,27 @@ final class TrafficSide implements Side {
         client.close();
     }
 
-    private Sample regular(int rate) throws Exception {
-        Stretch stretch = run(rate, target.round());
+    private boolean isLong() {
+        return target.round().compareTo(LONG_ROUND) >= 0;
+    }
+
+    private Sample withWrites() throws Exception {
+        Disk disk = Disk.of(Path.of(""));
+        Disk.Written before = disk.written();
+        int first = nextNumber.get();
+        Sample sample = regular(traffic.rate(), target.round());
+        Disk.Written written = disk.written().since(before);
+        double messages = nextNumber.get() - first;
+        Map<Figure, Double> figures = new EnumMap<>(sample.figures());
+        figures.put(
+                Figure.WRITES,
+                (double) written.writes() / target.round().plus(LEAD_IN).toSeconds());
+        figures.put(Figure.WRITTEN_BYTES, written.bytes() / messages / 1000);
+        return new Sample(figures, sample.compilerShare(), sample.faults());
+    }
+
+    private Sample regular(int rate, Duration length) throws Exception {
+        Stretch stretch = run(rate, length);
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
         if (rate == Traffic.UNLIMITED) {
             hurriedRate = stretch.reached();

@@ -14,6 +14,8 @@ public enum Figure {
     RATE("messages a second"),
     DISK_RATE("read from the disk, MB a second"),
     DISK_BYTES("read from the disk, KB a message"),
+    WRITES("writes to the disk, a second"),
+    WRITTEN_BYTES("written to the disk, KB a message"),
     ANSWER_P50("until the answer, p50 ms"),
     ANSWER_P99("until the answer, p99 ms"),
     DELIVERY_P50("from send to consumer, p50 ms"),

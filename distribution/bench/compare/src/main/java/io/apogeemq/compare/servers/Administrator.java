@@ -38,10 +38,11 @@ record Administrator(
                     for (String group : contents.groups()) {
                         site.await(group + " exists", () -> createGroup(admin, group));
                     }
-                    for (Topic topic : contents.topics()) {
-                        TopicConfig config = config(topic, contents.queues() / sets);
-                        site.await(topic.name() + " exists", () -> createTopic(admin, config));
-                    }
+                    List<TopicConfig> topics =
+                            contents.topics().stream()
+                                    .map(it -> config(it, contents.queues() / sets))
+                                    .toList();
+                    site.await("the topics exist", () -> createTopics(admin, topics));
                     for (Topic topic : contents.topics()) {
                         site.await(topic.name() + " has a route", () -> hasRoute(admin, topic));
                     }
@@ -55,8 +56,10 @@ record Administrator(
                 master -> admin.groups().update(master, SubscriptionGroupConfig.named(group)));
     }
 
-    private boolean createTopic(AdminClient admin, TopicConfig config) {
-        return onMasters(admin, master -> admin.topics().update(master, config));
+    private boolean createTopics(AdminClient admin, List<TopicConfig> topics) {
+        return topics.isEmpty()
+                || onMasters(
+                        admin, master -> admin.cluster().contents(master).updateTopics(topics));
     }
 
     /** Returns whether each set had a master. */
@@ -77,8 +80,9 @@ record Administrator(
                             Map.of(TopicConfig.ATTRIBUTE_QUEUE_TYPE, TopicConfig.QUEUE_TYPE_PACKED);
                     default -> Map.of(TopicConfig.ATTRIBUTE_MESSAGE_TYPE, topic.kind().name());
                 };
-        Map<String, String> all = new HashMap<>(attributes);
-        all.putAll(site.build().topicAttributes());
+        Map<String, String> all = new HashMap<>();
+        attributes.forEach((name, value) -> all.put("+" + name, value));
+        site.build().topicAttributes().forEach((name, value) -> all.put("+" + name, value));
         return TopicConfig.of(topic.name(), queues, queues, QueuePermission.READ_WRITE)
                 .withAttributes(all);
     }

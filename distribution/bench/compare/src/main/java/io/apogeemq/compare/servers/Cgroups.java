@@ -1,5 +1,6 @@
 package io.apogeemq.compare.servers;
 
+import io.apogeemq.compare.method.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ public final class Cgroups {
     public static Cgroups of(Path data, OptionalLong memoryBytes) throws IOException {
         List<String> own = Files.readAllLines(Path.of("/proc/self/cgroup"));
         try {
-            return new Cgroups(Path.of("/sys/fs/cgroup"), own, diskOf(data), memoryBytes);
+            return new Cgroups(Path.of("/sys/fs/cgroup"), own, Disk.of(data).number(), memoryBytes);
         } catch (IOException e) {
             throw new IOException(
                     "can't throttle the disk of "
@@ -73,16 +74,6 @@ public final class Cgroups {
         }
         Path group = Path.of(mount.toString(), paths.get(""));
         return group.endsWith(LEAF) ? group.getParent() : group;
-    }
-
-    /** The kernel throttles only whole disks. */
-    private static String diskOf(Path folder) throws IOException {
-        long number = (Long) Files.getAttribute(folder, "unix:dev");
-        long major = (number >> 8) & 0xfff;
-        long minor = (number & 0xff) | ((number >> 12) & 0xfff00);
-        Path device = Path.of("/sys/dev/block", major + ":" + minor).toRealPath();
-        Path whole = Files.exists(device.resolve("partition")) ? device.getParent() : device;
-        return Files.readString(whole.resolve("dev")).strip();
     }
 
     /** Makes a group, and returns a command that enters it first. So the program sizes its heap by the group. */

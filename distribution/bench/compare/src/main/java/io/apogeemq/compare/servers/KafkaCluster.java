@@ -13,6 +13,8 @@ import org.apache.kafka.common.Uuid;
 
 /** Nodes of Kafka that are both broker and controller. Each has a replica of every partition. */
 public record KafkaCluster(int nodes) implements Servers {
+    private static final int TOPICS_AT_ONCE = 250;
+
     /** From "Java Version" in Kafka's manual, whose heap of 6 GiB is for a machine of its own. */
     private static final String JVM =
             """
@@ -54,10 +56,14 @@ public record KafkaCluster(int nodes) implements Servers {
             site.await(
                     "all nodes are up",
                     () -> admin.describeCluster().nodes().get().size() == nodes);
-            for (String topic : topics) {
-                admin.createTopics(List.of(new NewTopic(topic, contents.queues(), (short) nodes)))
-                        .all()
-                        .get();
+            for (int from = 0; from < topics.size(); from += TOPICS_AT_ONCE) {
+                List<NewTopic> some =
+                        topics.stream()
+                                .skip(from)
+                                .limit(TOPICS_AT_ONCE)
+                                .map(it -> new NewTopic(it, contents.queues(), (short) nodes))
+                                .toList();
+                admin.createTopics(some).all().get();
             }
         }
         return new Running(
