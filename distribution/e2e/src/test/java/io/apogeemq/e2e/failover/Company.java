@@ -107,6 +107,12 @@ final class Company implements AutoCloseable {
                                                         "send")));
     }
 
+    OsProcess startRush(int rate) {
+        nodes.awaitWhole();
+        return site.run(
+                Rush.class, folder, List.of("" + size.teams(), site.nameServers(), "" + rate));
+    }
+
     /** It polls its routes every second, as the manual advises. */
     void startApachesClient() {
         traffic.start(site, Duration.ofSeconds(1));

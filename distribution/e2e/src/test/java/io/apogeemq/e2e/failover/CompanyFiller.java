@@ -28,10 +28,7 @@ final class CompanyFiller {
     }
 
     public static void main(String[] arguments) throws InterruptedException {
-        var administrator =
-                new Credentials(
-                        System.getenv(Credentials.ACCESS_KEY_VARIABLE),
-                        System.getenv(Credentials.SECRET_KEY_VARIABLE));
+        Credentials administrator = administrator();
         try (var loops = new EventLoops("filler", 1, EventLoops.Transport.AUTO);
                 var client = Crowd.newClient(loops)) {
             var filler = new CompanyFiller(client.signingWith(() -> administrator));
@@ -54,6 +51,12 @@ final class CompanyFiller {
             }
             filler.free.acquire(UNDER_WAY);
         }
+    }
+
+    static Credentials administrator() {
+        return new Credentials(
+                System.getenv(Credentials.ACCESS_KEY_VARIABLE),
+                System.getenv(Credentials.SECRET_KEY_VARIABLE));
     }
 
     private void inEachQueue(

@@ -102,6 +102,19 @@ class CompanyIT {
         company.assertHasItsBacklogAndTimers();
     }
 
+    /** Has a company of its own, without the crowd, since it ends the nodes. */
+    @Test
+    @Order(0)
+    @EnabledIfSystemProperty(named = "nodes.benchmark", matches = "true")
+    void printsTheCostsOfBusyTopics() throws IOException {
+        var size = new CompanySize(TEAMS);
+        try (var busy = new Company(folder.resolve("busy"), size)) {
+            busy.startNodes();
+
+            RushCosts.print(busy, size.topics());
+        }
+    }
+
     private void step(String name, Runnable action) {
         company.traffic.step(name);
         action.run();

@@ -53,7 +53,7 @@ final class LightClient {
     private static final Duration REBALANCES = Duration.ofSeconds(20);
     private static final int SEND_ATTEMPTS = 3;
     private static final byte[] BODY = new byte[100];
-    private static final Set<Integer> SERVED =
+    static final Set<Integer> SERVED =
             Set.of(
                     ResponseCode.SUCCESS,
                     ResponseCode.PULL_NOT_FOUND,
@@ -283,6 +283,10 @@ final class LightClient {
     }
 
     static RemotingCommand send(int topic, int queueId, String properties) {
+        return send(topic, queueId, properties, BODY);
+    }
+
+    static RemotingCommand send(int topic, int queueId, String properties, byte[] body) {
         var header =
                 new SendMessageRequestHeader(
                         "senders",
@@ -306,7 +310,7 @@ final class LightClient {
         return RemotingCommand.request(
                 RequestCode.SEND_MESSAGE_V2,
                 header.asV2("UNIQ_KEY\u0001" + id + "\u0002" + properties),
-                BODY);
+                body);
     }
 
     static RemotingCommand commit(String group, String topic, int queueId, long offset) {
