@@ -2,10 +2,12 @@ package io.apogeemq.admin.bench;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.common.Live;
 import java.io.IOException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
+@Live
 class LoadThreadsTest {
 
     @Test
