@@ -25,7 +25,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** What the declared users change on one master. Threads: one at a time. */
+/** What the declared users change on one master. Threads: one at a time, which lends the requests to a fanout. */
 final class UserPlan {
     /** For so many, a request each is cheaper than the list of all rules. */
     private static final int FEW_USERS = 10;
@@ -113,21 +113,25 @@ final class UserPlan {
             var some =
                     stepsOfOthers.subList(
                             from, Math.min(stepsOfOthers.size(), from + USERS_AT_ONCE));
-            for (Optional<MqException> failure : fanout.each(some, it -> attempt(it, warnings))) {
-                if (failure.isPresent()) {
-                    throw failure.get();
+            List<Attempt> attempts = fanout.each(some, this::attempt);
+            attempts.forEach(it -> it.warnings.forEach(warnings));
+            for (Attempt it : attempts) {
+                if (it.failure.isPresent()) {
+                    throw it.failure.get();
                 }
             }
         }
     }
 
-    private Optional<MqException> attempt(
-            List<Supplier<String>> ofUser, Consumer<String> warnings) {
+    private record Attempt(List<String> warnings, Optional<MqException> failure) {}
+
+    private Attempt attempt(List<Supplier<String>> ofUser) {
+        List<String> warnings = new ArrayList<>();
         try {
-            take(ofUser, warnings);
-            return Optional.empty();
+            take(ofUser, warnings::add);
+            return new Attempt(warnings, Optional.empty());
         } catch (MqException e) {
-            return Optional.of(e);
+            return new Attempt(warnings, Optional.of(e));
         }
     }
 
