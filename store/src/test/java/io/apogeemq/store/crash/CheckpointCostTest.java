@@ -89,7 +89,7 @@ class CheckpointCostTest {
     @ParameterizedTest
     @EnumSource(Kind.class)
     void aTruncationAfterACleanStopReplaysNothing(Kind kind) throws IOException {
-        try (OldStore old = new OldStore(kind, 30)) {
+        try (OldStore old = OldStore.withIndex(kind, 30)) {
             old.send(300, 0, 30);
             old.rest();
             old.send(300, 0, 25);
@@ -99,9 +99,7 @@ class CheckpointCostTest {
             old.truncate(end);
             old.start();
 
-            if (kind != Kind.LIGHT) { // their snapshot is newer than the log
-                assertEquals(0, old.store.recordsScannedAtOpen());
-            }
+            assertEquals(0, old.store.recordsScannedAtOpen());
             old.assertHasEveryMessage();
             old.send(30, 0, 30);
             old.cutPower(1);

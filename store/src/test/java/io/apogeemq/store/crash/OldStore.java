@@ -52,11 +52,19 @@ final class OldStore implements AutoCloseable {
     }
 
     OldStore(Kind kind, int queues, int logFileBytes) throws IOException {
+        this(kind, queues, logFileBytes, false);
+    }
+
+    static OldStore withIndex(Kind kind, int queues) throws IOException {
+        return new OldStore(kind, queues, LOG_FILE_BYTES, true);
+    }
+
+    private OldStore(Kind kind, int queues, int logFileBytes, boolean hasIndex) throws IOException {
         this.config =
                 StoreConfig.at(CrashScenario.ROOT)
                         .sizes(logFileBytes, ENTRIES_PER_FILE * 20, 4096)
                         .preallocateBytes(4096)
-                        .index(new IndexConfig(false, 8, 40))
+                        .index(new IndexConfig(hasIndex, 8, 40))
                         .retention(SimulatedDisk.WITHOUT_RESERVE)
                         .build();
         this.kind = kind;
@@ -91,7 +99,10 @@ final class OldStore implements AutoCloseable {
                             id,
                             kind == Kind.PACKED ? SysFlag.IN_PACKED_TOPIC : 0,
                             body,
-                            kind == Kind.LIGHT ? "INNER_MULTI_DISPATCH\1%LMQ%" + id + "\2" : "");
+                            (config.index().enabled() ? "KEYS\1k" + i + "\2" : "")
+                                    + (kind == Kind.LIGHT
+                                            ? "INNER_MULTI_DISPATCH\1%LMQ%" + id + "\2"
+                                            : ""));
             long at =
                     assertInstanceOf(AppendOutcome.Appended.class, store.append(message))
                             .physicalOffset();
