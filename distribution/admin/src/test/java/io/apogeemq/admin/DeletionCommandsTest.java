@@ -1,5 +1,6 @@
 package io.apogeemq.admin;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -34,6 +35,21 @@ class DeletionCommandsTest {
                 assertTrue(run.err().contains("NameServer " + down), run::toString);
             }
             assertFalse(cluster.done("topicList").contains("orders"));
+        }
+    }
+
+    @Test
+    void deletingAGroupSaysThatItsOffsetsStay(@TempDir Path home) {
+        try (var cluster = new TwoBrokers(home)) {
+            cluster.done("updateSubGroup -c DefaultCluster -g billing");
+            assertTrue(
+                    cluster.run("deleteSubGroup -c DefaultCluster -g billing")
+                            .err()
+                            .contains("-r true"));
+
+            cluster.done("updateSubGroup -c DefaultCluster -g billing");
+            assertEquals(
+                    "", cluster.run("deleteSubGroup -c DefaultCluster -g billing -r true").err());
         }
     }
 }

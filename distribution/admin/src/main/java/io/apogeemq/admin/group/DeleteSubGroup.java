@@ -62,6 +62,11 @@ public final class DeleteSubGroup {
             deletion.deleteRoutes(clusterName, call::warn);
         }
         targets.finish(call, json -> before.write(json.member("groupName", group)));
+        if (!removesOffsets && before != Existence.ABSENT) {
+            call.warn(
+                    "The offsets of group '%s' are kept, so a new group of that name goes on from them. Repeat the command with -r true to remove them."
+                            .formatted(group));
+        }
         before.warnIfAbsent(call, "group '" + group + "'; 'mqadmin groupList' lists the names");
     }
 }
