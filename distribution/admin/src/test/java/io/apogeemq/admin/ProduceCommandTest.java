@@ -23,8 +23,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -309,6 +313,34 @@ class ProduceCommandTest {
     })
     void refusesAWrongOption(String option, String reason) {
         assertEnds(2, reason, produce("a", "unused " + option));
+    }
+
+    @Test
+    void theMessagesOfASourceQueueStayTogetherUnlessTheyChooseTheirOwn() {
+        create("copied -r 4 -w 4");
+        String lines =
+                IntStream.range(0, 300)
+                        .mapToObj(
+                                it ->
+                                        "{\"brokerName\":\"old\",\"queueId\":%d,\"body\":\"%d\"%s}"
+                                                .formatted(
+                                                        it % 3,
+                                                        it,
+                                                        it < 270 ? "" : ",\"messageGroup\":\"g\""))
+                        .collect(Collectors.joining("\n"));
+
+        produce(lines, "copied --input json").assertSucceeded();
+
+        Map<String, Set<Integer>> queues = new TreeMap<>();
+        Map<String, Integer> latest = new TreeMap<>();
+        for (JsonObject message : stored("copied", 300)) {
+            int number = Integer.parseInt(message.requireString("body"));
+            String lane = number < 270 ? "" + number % 3 : "g";
+            queues.computeIfAbsent(lane, any -> new TreeSet<>()).add(message.requireInt("queueId"));
+            assertEquals(number, latest.merge(lane, number, Math::max), "overtaken");
+        }
+        assertEquals(List.of(1, 1, 1, 1), queues.values().stream().map(Set::size).toList());
+        assertEquals(3, Stream.of("0", "1", "2").map(queues::get).distinct().count());
     }
 
     @Test

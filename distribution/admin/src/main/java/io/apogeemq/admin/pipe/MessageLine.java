@@ -106,7 +106,10 @@ final class MessageLine {
         return false;
     }
 
-    static Message.Builder read(String topic, String line) {
+    /** @param source empty unless the line names its broker and queue */
+    record Read(Message.Builder message, Optional<SourceQueue> source) {}
+
+    static Read read(String topic, String line) {
         JsonObject object;
         try {
             object = WireJson.object(line);
@@ -117,8 +120,11 @@ final class MessageLine {
                     e);
         }
         Message.Builder message = Message.builder(topic);
+        Optional<SourceQueue> source;
         try {
-            members(object).forEach((name, value) -> set(message, name, value));
+            Map<String, JsonValue> members = members(object);
+            members.forEach((name, value) -> set(message, name, value));
+            source = source(members.get("brokerName"), members.get("queueId"));
         } catch (WireJsonException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
@@ -129,7 +135,21 @@ final class MessageLine {
             throw new IllegalArgumentException(
                     "'$ref' can't be the only property; add another, or use --property");
         }
-        return message;
+        return new Read(message, source);
+    }
+
+    /** Lines from elsewhere may have anything under these names, or nothing. */
+    private static Optional<SourceQueue> source(JsonValue broker, JsonValue queue) {
+        boolean isQueue =
+                broker != null
+                        && broker.isString()
+                        && queue != null
+                        && !queue.isStructure()
+                        && queue.asString().matches("\\d{1,9}");
+        return isQueue
+                ? Optional.of(
+                        new SourceQueue(broker.asString(), Integer.parseInt(queue.asString())))
+                : Optional.empty();
     }
 
     private static Map<String, JsonValue> members(JsonObject object) {

@@ -19,6 +19,7 @@ import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -159,7 +160,7 @@ public final class ProduceCommand {
         // FileInputStream's own method seeks, which a pipe refuses.
         byte[] body = new BufferedInputStream(in).readNBytes(MAX_BODY_BYTES + 1);
         try {
-            sender.add(1, completed(Message.builder(topic).body(body), advice));
+            sender.add(1, completed(Message.builder(topic).body(body), advice), Optional.empty());
         } catch (IllegalArgumentException e) {
             throw new CommandFailed(e.getMessage());
         }
@@ -175,9 +176,12 @@ public final class ProduceCommand {
                     emptyLines++;
                     continue;
                 }
-                Message.Builder message =
-                        isJson ? MessageLine.read(topic, line) : Message.builder(topic).body(line);
-                sender.add(lines.number(), completed(message, advice));
+                MessageLine.Read read =
+                        isJson
+                                ? MessageLine.read(topic, line)
+                                : new MessageLine.Read(
+                                        Message.builder(topic).body(line), Optional.empty());
+                sender.add(lines.number(), completed(read.message(), advice), read.source());
             }
         } catch (IllegalArgumentException e) {
             sender.flush();

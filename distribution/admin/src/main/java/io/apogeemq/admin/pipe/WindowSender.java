@@ -6,6 +6,7 @@ import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.SendOptions;
 import io.apogeemq.client.producer.SendReceipt;
 import io.apogeemq.client.producer.SendStatus;
 import io.apogeemq.common.concurrent.Deadline;
@@ -36,7 +37,7 @@ import java.util.concurrent.CompletionException;
 /**
  * Sends numbered lines in windows, each of which is confirmed before the next one leaves.
  *
- * <p>A window has one request for each message group, lite topic or priority, and one for all plain messages. So a repeated request
+ * <p>A window has one request for each message group, lite topic, priority or source queue, and one for all other messages. So a repeated request
  * is overtaken by nothing that must follow it, which the producer's own batches don't promise.
  *
  * <p>Errors: {@link CommandFailed}, with the first line that is not confirmed.
@@ -55,7 +56,7 @@ final class WindowSender implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(250);
 
-    private record Line(long number, Message message, String id) {}
+    private record Line(long number, Message message, String id, SendOptions options) {}
 
     private record Failure(long line, String reason, boolean mayBeStored) {}
 
@@ -94,8 +95,14 @@ final class WindowSender implements AutoCloseable {
     }
 
     /** May send what was added before. The message keeps one id in all attempts, so that a topic can de-duplicate them. */
-    void add(long number, Message message) {
-        String lane = laneOf(number, message);
+    void add(long number, Message message, Optional<SourceQueue> source) {
+        Optional<String> own = ownLane(message);
+        Optional<SourceQueue> selector = source.filter(any -> own.isEmpty());
+        String lane =
+                own.or(() -> selector.map(Object::toString))
+                        .orElse(fitsIntoBatch(message) ? "plain" : "line " + number);
+        SendOptions options =
+                selector.map(SendOptions.DEFAULT::withSelector).orElse(SendOptions.DEFAULT);
         List<Line> before = window.get(lane);
         int size = message.body().length + message.properties().textLength();
         if (messages >= Math.min(MAX_MESSAGES, 1 + (stored + repeats) / GROWTH)
@@ -107,22 +114,18 @@ final class WindowSender implements AutoCloseable {
         String id = ids.next();
         Message named =
                 message.withProperties(message.properties().with(PropertyKeys.UNIQUE_KEY, id));
-        window.computeIfAbsent(lane, any -> new ArrayList<>()).add(new Line(number, named, id));
+        window.computeIfAbsent(lane, any -> new ArrayList<>())
+                .add(new Line(number, named, id, options));
         messages++;
         bytes += size;
     }
 
-    private static String laneOf(long number, Message message) {
-        if (message.liteTopic().isPresent()) {
-            return "lite " + message.liteTopic().get();
-        }
-        if (message.messageGroup().isPresent()) {
-            return "group " + message.messageGroup().get();
-        }
-        if (message.priority().isPresent()) {
-            return "priority " + message.priority().getAsInt();
-        }
-        return fitsIntoBatch(message) ? "plain" : "line " + number;
+    /** Empty unless the message itself chooses its queue. */
+    private static Optional<String> ownLane(Message message) {
+        return message.liteTopic()
+                .map(it -> "lite " + it)
+                .or(() -> message.messageGroup().map(it -> "group " + it))
+                .or(() -> message.priority().stream().mapToObj(it -> "priority " + it).findAny());
     }
 
     private static boolean fitsIntoBatch(Message message) {
@@ -155,9 +158,10 @@ final class WindowSender implements AutoCloseable {
     }
 
     private CompletableFuture<SendReceipt> send(List<Line> lines) {
+        SendOptions options = lines.get(0).options;
         return lines.size() == 1
-                ? producer.sendAsync(lines.get(0).message)
-                : producer.sendAsync(lines.stream().map(Line::message).toList());
+                ? producer.sendAsync(lines.get(0).message, options)
+                : producer.sendAsync(lines.stream().map(Line::message).toList(), options);
     }
 
     private Optional<Failure> settle(List<Line> lines, CompletableFuture<SendReceipt> first) {

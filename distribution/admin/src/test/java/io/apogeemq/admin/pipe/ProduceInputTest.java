@@ -85,6 +85,6 @@ class ProduceInputTest {
                         .property("城", "5")
                         .property("ü", "true")
                         .build(),
-                MessageLine.read("t", line).build());
+                MessageLine.read("t", line).message().build());
     }
 }
