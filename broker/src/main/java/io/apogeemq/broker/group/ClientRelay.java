@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.query.RealQueue;
 import io.apogeemq.broker.query.ViewMessageProcessor;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
@@ -177,7 +178,7 @@ final class ClientRelay {
                             + msgId
                             + "' here");
         }
-        return found.get();
+        return RealQueue.of(found.get(), "", store);
     }
 
     private static void relay(ConsumerMember member, RemotingCommand request, Reply reply) {

@@ -2,11 +2,11 @@ package io.apogeemq.broker.lookup;
 
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.query.RealQueue;
 import io.apogeemq.broker.redelivery.Copy;
 import io.apogeemq.broker.redelivery.SourceRecord;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Deadline;
-import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.query.MessageState;
 import io.apogeemq.store.MessageStore;
@@ -86,14 +86,6 @@ final class DelayedMatches {
     private Optional<SourceRecord> ifWaiting(SourceRecord parked) {
         return Copy.toRealTopic(parked)
                 .filter(any -> delays.stateOf(parked).kind() == MessageState.Kind.WAITING)
-                .map(target -> atEndOfQueue(parked, target));
-    }
-
-    /** Apache's tools call a message consumed if its queue offset is below that of the group. */
-    private SourceRecord atEndOfQueue(SourceRecord parked, Copy target) {
-        byte[] record =
-                parked.encodedAsIn(target.topic(), target.queueId(), parked.encodedProperties());
-        long end = Math.max(0, store.maxOffset(target.topic(), target.queueId()));
-        return SourceRecord.at(ByteBuffer.wrap(record).putLong(RecordLayout.QUEUE_OFFSET, end), 0);
+                .map(target -> SourceRecord.at(ByteBuffer.wrap(RealQueue.atEnd(target, store)), 0));
     }
 }

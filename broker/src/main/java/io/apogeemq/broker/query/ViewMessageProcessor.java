@@ -122,6 +122,10 @@ public final class ViewMessageProcessor {
                 null,
                 isKept
                         ? found.get()
-                        : PresentHost.in(List.of(ByteBuffer.wrap(found.get())), presentHost.get()));
+                        : PresentHost.in(
+                                List.of(
+                                        ByteBuffer.wrap(
+                                                RealQueue.of(found.get(), asked.topic(), store))),
+                                presentHost.get()));
     }
 }

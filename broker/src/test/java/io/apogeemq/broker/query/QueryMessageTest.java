@@ -9,11 +9,18 @@ import io.apogeemq.broker.BrokerFixture.Answer;
 import io.apogeemq.broker.RecordedFrames;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
+import io.apogeemq.common.message.MessageId;
+import io.apogeemq.common.message.RecordDecoder;
+import io.apogeemq.remoting.client.HostAndPort;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.protocol.query.QueryMessageRequestHeader;
 import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -176,6 +183,39 @@ class QueryMessageTest {
         assertEquals(
                 ResponseCode.INVALID_PARAMETER,
                 broker.call(RequestCode.QUERY_MESSAGE, CommandHeader.EMPTY).code());
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @ValueSource(strings = {"DELAY\00117", "TIMER_DELAY_SEC\0013600", "TRAN_MSG\1true\2PGROUP\1PG"})
+    void apachesToolsSeeAWaitingMessageInItsOwnQueue(String waits) throws IOException {
+        broker.send("T", 0);
+        long offset =
+                MessageId.parse(broker.send("T", 0, waits).fields().get("msgId")).physicalOffset();
+        broker.awaitVisible("T", 0, 1);
+
+        MessageExt shown = viewAsRelease49(offset);
+
+        assertEquals("T 0 1", shown.topic() + " " + shown.queueId() + " " + shown.queueOffset());
+    }
+
+    private MessageExt viewAsRelease49(long offset) throws IOException {
+        byte[] header =
+                "{\"code\":33,\"version\":407,\"opaque\":1,\"extFields\":{\"offset\":\"%d\"}}"
+                        .formatted(offset)
+                        .getBytes(StandardCharsets.UTF_8);
+        try (var socket = new Socket()) {
+            socket.connect(HostAndPort.socketOf(broker.address()));
+            socket.getOutputStream()
+                    .write(
+                            ByteBuffer.allocate(8 + header.length)
+                                    .putInt(4 + header.length)
+                                    .putInt(header.length)
+                                    .put(header)
+                                    .array());
+            var in = new DataInputStream(socket.getInputStream());
+            ByteBuffer frame = ByteBuffer.wrap(in.readNBytes(in.readInt()));
+            return RecordDecoder.decode(frame.position(4 + (frame.getInt(0) & 0xFFFFFF)).slice());
+        }
     }
 
     @Test
