@@ -33,6 +33,7 @@ import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.broker.filter.FilterTable;
 import io.apogeemq.broker.query.ViewMessageProcessor;
+import io.apogeemq.broker.redelivery.Returns;
 import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.topic.TopicFeature;
@@ -46,6 +47,7 @@ import io.apogeemq.remoting.protocol.heartbeat.UnregisterClientRequestHeader;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
@@ -98,6 +100,10 @@ public final class GroupFeature {
         tables = TABLES.in(host, () -> open(host, state.journal()));
 
         retries = new RetryRules(delayLevels, configs(), locks());
+        topics.planDeadLettersBy(
+                group ->
+                        Optional.ofNullable(configs().findOrNull(group))
+                                .map(Returns::deadLetterTopic));
         clients =
                 new HeartbeatProcessor(
                         consumers(),

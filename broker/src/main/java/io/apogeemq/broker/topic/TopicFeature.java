@@ -35,6 +35,7 @@ import io.apogeemq.store.MessageStore;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The topics of a broker. */
@@ -197,6 +198,11 @@ public final class TopicFeature {
     /** Entries for another feature's change, which delete topics with their messages. */
     public List<StateEntry> entriesForDeleting(List<String> unwanted) {
         return deletions.entriesForDeleting(unwanted);
+    }
+
+    /** @param ofGroup the topic that a group's first dead letter would create; empty if the group is unknown */
+    public void planDeadLettersBy(Function<String, Optional<TopicConfig>> ofGroup) {
+        topics.planDeadLettersBy(ofGroup);
     }
 
     /** Answers when all changes so far are confirmed, and known to the name servers. */

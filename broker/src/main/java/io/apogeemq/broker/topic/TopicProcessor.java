@@ -43,6 +43,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -71,6 +72,8 @@ public final class TopicProcessor {
     private final BrokerStats stats;
     private final String brokerName;
     private final Supplier<CompletableFuture<Void>> routesUpdated;
+    private volatile Function<String, Optional<TopicConfig>> deadLettersOf =
+            group -> Optional.empty();
     private final List<TopicCheck> checks = new ArrayList<>(); // filled before the broker serves
 
     /**
@@ -315,8 +318,15 @@ public final class TopicProcessor {
         }
     }
 
-    /** The topics of a group come with the group's first retry or dead letter. */
+    void planDeadLettersBy(Function<String, Optional<TopicConfig>> ofGroup) {
+        deadLettersOf = ofGroup;
+    }
+
+    /** The topics of a group come with the group's first retry or dead letter. Applications subscribe only to the latter. */
     private Optional<TopicConfig> planned(String name, int queues) {
+        if (TopicName.isDeadLetter(name) && topics.find(name).isEmpty()) {
+            return GroupName.ofRetryOrDeadLetterTopic(name).flatMap(deadLettersOf);
+        }
         boolean isNew =
                 topics.find(name).isEmpty()
                         && TopicName.problem(name).isEmpty()

@@ -157,6 +157,31 @@ class NewTopicsTest {
     }
 
     @Test
+    void aGroupsDeadLettersCanBeSubscribedBeforeTheFirst() throws InterruptedException {
+        String letters = "%DLQ%Failing";
+        assertCode(Code.TOPIC_NOT_FOUND, client.route(letters).getStatus());
+        cluster.topic("Doomed", 1, b);
+        client.send(message("Doomed", "x"));
+        var doomed = client.receive(receiving("Failing", "Doomed", "b"), 1).get(0);
+
+        assertCode(Code.OK, client.route(letters).getStatus());
+        assertCode(Code.OK, client.asConsumer("Undertaker", letters).next().getStatus());
+        assertCode(Code.OK, client.assignment("Undertaker", letters).getStatus());
+        assertCode(
+                Code.MESSAGE_NOT_FOUND,
+                client.receive(receiving("Undertaker", letters, "b")).status());
+
+        assertCode(
+                Code.OK,
+                client.deadLetter(
+                        "Failing",
+                        "Doomed",
+                        Stubs.handle(doomed),
+                        doomed.getSystemProperties().getMessageId()));
+        assertEquals(List.of("x"), bodies(other.receive(receiving("Undertaker", letters, "b"), 1)));
+    }
+
+    @Test
     void onlyMastersThatAllowItNowCreateTopics() {
         try {
             allow(a, false);

@@ -3,6 +3,7 @@ package io.apogeemq.grpc.call;
 import apache.rocketmq.v2.Code;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.grpc.cluster.Route;
+import io.apogeemq.grpc.cluster.Routes;
 import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.grpc.status.Statuses;
 import io.apogeemq.remoting.code.RequestCode;
@@ -44,13 +45,21 @@ record AbsentTopic(Call call, String topic) {
                         isAtHome ->
                                 isAtHome
                                         ? CompletableFuture.completedFuture(unregistered())
-                                        : call.freshRoute(TopicName.AUTO_CREATE_TEMPLATE)
+                                        : call.freshRoute(
+                                                        isOfGroup()
+                                                                ? Routes.OF_CLUSTER
+                                                                : TopicName.AUTO_CREATE_TEMPLATE)
                                                 .thenCompose(this::askCreators));
+    }
+
+    /** Any master that has the group creates its dead-letter topic. */
+    private boolean isOfGroup() {
+        return TopicName.isDeadLetter(topic);
     }
 
     private CompletableFuture<Verdict> askCreators(Route template) {
         List<Route.Holder> creators = new ArrayList<>(template.offered());
-        creators.removeIf(it -> it.writeQueues() == 0);
+        creators.removeIf(it -> it.writeQueues() == 0 && !isOfGroup());
         Collections.rotate(creators, topic.hashCode());
         creators.sort(
                 Comparator.comparing(
@@ -64,8 +73,10 @@ record AbsentTopic(Call call, String topic) {
             String text =
                     "topic '"
                             + topic
-                            + "' does not exist: create it with 'mqadmin updateTopic', or set"
-                            + " autoCreateTopicEnable=true";
+                            + "' does not exist: "
+                            + (isOfGroup()
+                                    ? "create its group with 'mqadmin updateSubGroup'"
+                                    : "create it with 'mqadmin updateTopic', or set autoCreateTopicEnable=true");
             return CompletableFuture.completedFuture(
                     new Verdict(new Refusal(Code.TOPIC_NOT_FOUND, text), !isDeclined));
         }
