@@ -40,6 +40,7 @@ class MigrateCheckTest {
     private volatile String settings = OF_4_9;
     private volatile String attributes = "";
     private volatile String zone = "";
+    private volatile List<String> order = List.of("a", "b");
     private volatile String second = address;
 
     @BeforeEach
@@ -62,11 +63,23 @@ class MigrateCheckTest {
                                 RequestCode.GET_BROKER_CONFIG,
                                 answering(() -> settings.replace(' ', '\n')))
                         .on(RequestCode.GET_ALL_TOPIC_CONFIG, answering(topics))
+                        .on(
+                                RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER,
+                                answering(() -> "{\"topicList\":[\"T\",\"%RETRY%G\",\"TBW102\"]}"))
+                        .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, answering(this::route))
                         .build();
         server =
                 new RemotingServer(
                         ServerConfig.onPort(port), loops, table, ConnectionListener.NONE);
         server.start();
+    }
+
+    private String route() {
+        return order.stream()
+                .map(
+                        "{\"brokerName\":\"%s\",\"perm\":6,\"readQueueNums\":4,\"writeQueueNums\":4}"
+                                ::formatted)
+                .collect(Collectors.joining(",", "{\"brokerDatas\":[],\"queueDatas\":[", "]}"));
     }
 
     private static RequestProcessor answering(Supplier<String> body) {
@@ -136,6 +149,18 @@ class MigrateCheckTest {
 
         assertEquals(3, run.exitCode(), run::toString);
         assertTrue(run.out().contains("for lack of an answer from " + second), run::toString);
+    }
+
+    @Test
+    void namesTheTopicsWhoseKeysGoWouldSendElsewhere() {
+        order = List.of("b", "a");
+
+        CommandLineRun run = check();
+
+        assertEquals(4, run.exitCode(), run::toString);
+        assertTrue(
+                run.out().replaceAll("\\s+", " ").contains("the brokers of T in another order"),
+                run::toString);
     }
 
     @Test

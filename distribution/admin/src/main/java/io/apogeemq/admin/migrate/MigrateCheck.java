@@ -72,6 +72,7 @@ public final class MigrateCheck {
                                             .add(broker.brokerName()));
         }
         sets.forEach((advice, names) -> findings.add(advice.finding().names("brokerNames", names)));
+        RouteOrder.check(call.admin(), call.fanout(), brokers, findings);
         output.answer(findings.diagnosis(call.nameServers()));
     }
 }
