@@ -420,6 +420,7 @@ public final class BrokerConfigKeys {
                         .section("Delayed messages")
                         .add(DelayKeys.MESSAGE_DELAY_LEVEL)
                         .add(DelayKeys.TIMER_MAX_DELAY)
+                        .add(DelayKeys.START_DELIVER_TIME)
                         .add(DelayKeys.TIMER_LOG_FILE_BYTES)
                         .section("Transactional messages")
                         .add(TransactionKeys.all())

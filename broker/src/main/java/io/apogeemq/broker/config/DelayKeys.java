@@ -31,12 +31,25 @@ public final class DelayKeys {
                     .means("how far ahead the delivery time of a message may be, at most ten years")
                     .build();
 
+    public static final ConfigKey START_DELIVER_TIME =
+            ConfigKey.oneOf("startDeliverTime", StartDeliverTime.class)
+                    .reloadable()
+                    .means(
+                            "for the clouds' property __STARTDELIVERTIME. LENIENT: a message that can't wait arrives at once; STRICT: it is refused; OFF: no message waits")
+                    .build();
     public static final ConfigKey TIMER_LOG_FILE_BYTES =
             ConfigKey.bytes("mappedFileSizeTimerLog")
                     .defaultsTo(TimerConfig.DEFAULT.logFileBytes())
                     .range(4096, 1 << 30)
                     .means("size of one file of the timer log; don't change it later")
                     .build();
+
+    /** The values of {@link #START_DELIVER_TIME}. */
+    public enum StartDeliverTime {
+        LENIENT,
+        STRICT,
+        OFF
+    }
 
     private DelayKeys() {}
 

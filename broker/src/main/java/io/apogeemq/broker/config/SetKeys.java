@@ -22,7 +22,7 @@ public final class SetKeys {
                             flushConsumerOffsetInterval maxMessageSize storeReplyMessageEnable waitTimeMillsInSendQueue
                             longPollingEnable shortPollingTimeMills litePullMessageEnable
                             maxTransferBytesOnMessageInMemory maxTransferCountOnMessageInMemory
-                            messageDelayLevel timerMaxDelaySec
+                            messageDelayLevel timerMaxDelaySec startDeliverTime
                             transactionTimeOut transactionCheckInterval transactionCheckMax rejectTransactionMessage
                             enableRetryTopicV2 defaultMessageRequestMode defaultPopShareQueueNum
                             priorityOrderAsc popFromRetryProbabilityForPriority

@@ -23,6 +23,8 @@ final class BatchRewrite implements BatchCheck {
 
     private final PropertyNames names;
     private final byte[] suffix;
+    private StartTimes startTimes; // null between batches
+    private String topic = "";
     private boolean needsFilter; // the current message
 
     /**
@@ -31,6 +33,16 @@ final class BatchRewrite implements BatchCheck {
     BatchRewrite(PropertyNames names, byte[] suffix) {
         this.names = names;
         this.suffix = suffix;
+    }
+
+    BatchRewrite begin(String topic, StartTimes startTimes) {
+        this.topic = topic;
+        this.startTimes = startTimes;
+        return this;
+    }
+
+    void end() {
+        startTimes = null;
     }
 
     @Override
@@ -45,6 +57,7 @@ final class BatchRewrite implements BatchCheck {
 
     @Override
     public void property(byte[] text, int start, int end) {
+        startTimes.checkInBatch(topic, text, start, end);
         needsFilter = needsFilter || !stays(text, start, end);
     }
 
@@ -88,7 +101,7 @@ final class BatchRewrite implements BatchCheck {
             return false; // malformed
         }
         return switch (names.of(text, start, nameEnd - start)) {
-            case KEEP, UNIQUE_KEY, WAIT, SHARDING_KEY, PRIORITY, REQUESTER -> true;
+            case KEEP, UNIQUE_KEY, WAIT, START_TIME, SHARDING_KEY, PRIORITY, REQUESTER -> true;
             case DROP, TRANSACTION, DELAY_LEVEL, DELAY_SECONDS, DELAY_MILLIS, DELIVER_AT -> false;
             case ADDRESS, DROPPED_ADDRESS -> throw LightSends.inBatch();
         };

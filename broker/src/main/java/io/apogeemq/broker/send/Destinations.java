@@ -14,6 +14,7 @@ import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.store.append.AppendRequest;
 import io.apogeemq.store.append.BatchAppendRequest;
 import io.apogeemq.store.append.HostAddress;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
@@ -40,6 +41,7 @@ final class Destinations {
     private final Supplier<SendConfig> config;
     private final OpenTransactions transactions;
     private final LongToIntFunction timersInSecond;
+    private final StartTimes startTimes;
     private final HostAddress storeHost;
 
     /** @param timersInSecond number of messages that are already due in a second */
@@ -47,7 +49,9 @@ final class Destinations {
             FeatureHost host,
             Supplier<SendConfig> config,
             OpenTransactions transactions,
-            LongToIntFunction timersInSecond) {
+            LongToIntFunction timersInSecond,
+            StartTimes startTimes) {
+        this.startTimes = startTimes;
         this.host = host;
         this.config = config;
         this.transactions = transactions;
@@ -56,6 +60,13 @@ final class Destinations {
     }
 
     void choose(Send send) {
+        if (!send.isBatch()
+                && startTimes.isAhead(send.topic.topicName(), send.properties.startTime())) {
+            whyNoTimer(send)
+                    .ifPresentOrElse(
+                            why -> startTimes.cannotWait(send.topic.topicName(), why),
+                            send.properties::waitForStartTime);
+        }
         int named = send.namedQueueId;
         int usual =
                 named >= 0
@@ -68,6 +79,29 @@ final class Destinations {
         } else {
             send.batch = batch(send);
         }
+    }
+
+    /** All that would refuse this message if it had a delivery time. */
+    private Optional<String> whyNoTimer(Send send) {
+        PropertyRewrite properties = send.properties;
+        long due = properties.startTime();
+        if (properties.opensTransaction(send.header.producerGroup())) {
+            return Optional.of("it is in a transaction");
+        }
+        if (properties.hasAddress()) {
+            return Optional.of("it is for a light queue or lite topic");
+        }
+        if (due - host.clock().millis() > config.get().longestDelay().toMillis()) {
+            return Optional.of(
+                    "its time is further ahead than timerMaxDelaySec="
+                            + config.get().longestDelay().toSeconds());
+        }
+        if (!properties.hasRoomForDelivery(send.topic.topicName())) {
+            return Optional.of("its properties have no room for a timer");
+        }
+        return timersInSecond.applyAsInt(due / 1000) >= MOST_TIMERS_IN_A_SECOND
+                ? Optional.of("too many messages are due in its second")
+                : Optional.empty();
     }
 
     private AppendRequest single(Send send) {
@@ -130,7 +164,7 @@ final class Destinations {
                 storeHost,
                 header.reconsumeTimes(),
                 send.request.body().nioBuffer(),
-                send.batchRewrite);
+                send.batchRewrite.begin(send.topic.topicName(), startTimes));
     }
 
     /** When a message is to be delivered, or {@link Send#NOW}. */

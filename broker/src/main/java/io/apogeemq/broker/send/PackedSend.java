@@ -32,8 +32,15 @@ final class PackedSend {
     private final Supplier<SendConfig> config;
     private final Repeats repeats;
     private final Receipts receipts;
+    private final StartTimes startTimes;
 
-    PackedSend(Core core, Supplier<SendConfig> config, Repeats repeats, Receipts receipts) {
+    PackedSend(
+            Core core,
+            Supplier<SendConfig> config,
+            Repeats repeats,
+            Receipts receipts,
+            StartTimes startTimes) {
+        this.startTimes = startTimes;
         this.store = core.host().store();
         this.stats = core.stats().counters();
         this.config = config;
@@ -103,13 +110,16 @@ final class PackedSend {
     }
 
     /** Hot: reads three lengths of each message, and passes over its properties. */
-    private static int count(Send send, ByteBuffer body, int maxPlainBytes) {
+    private int count(Send send, ByteBuffer body, int maxPlainBytes) {
         int messages;
         try {
             int limit = Math.min(maxPlainBytes, PackedBatch.maxPlainBytes(body.remaining()));
             messages =
                     PackedBatch.readPlain(
-                            send.header.sysFlag(), body, limit, PackedSend::checkAndCount);
+                            send.header.sysFlag(),
+                            body,
+                            limit,
+                            plain -> checkAndCount(send.topic.topicName(), plain));
         } catch (RecordFormatException e) {
             throw IllegalMessage.badBatch(e.getMessage());
         }
@@ -126,13 +136,15 @@ final class PackedSend {
         return messages;
     }
 
-    private static int checkAndCount(ByteBuffer plain) {
+    private int checkAndCount(String topic, ByteBuffer plain) {
         int messages = 0;
         for (var batch = new BatchDecoder(plain); batch.next(); messages++) {
             if (LightQueues.areNamedIn(
                     plain, batch.propertiesPosition(), batch.propertiesLength())) {
                 throw LightSends.inBatch();
             }
+            startTimes.checkInPacked(
+                    topic, plain, batch.propertiesPosition(), batch.propertiesLength());
         }
         return PackedBatch.requirePossible(messages);
     }

@@ -28,6 +28,8 @@ final class PropertyNames {
         DELAY_MILLIS,
         /** Delivery time. Counts if there is no delay. */
         DELIVER_AT,
+        /** Delivery time of the clouds' clients. Counts if there is none of the above. */
+        START_TIME,
         /** The key of an ordered message. */
         SHARDING_KEY,
         /** Chooses the queue. */
@@ -66,6 +68,7 @@ final class PropertyNames {
         add(PropertyKeys.TIMER_DELAY_SEC, Treatment.DELAY_SECONDS);
         add(PropertyKeys.TIMER_DELAY_MS, Treatment.DELAY_MILLIS);
         add(PropertyKeys.TIMER_DELIVER_MS, Treatment.DELIVER_AT);
+        add(PropertyKeys.START_DELIVER_TIME, Treatment.START_TIME);
         add(PropertyKeys.SHARDING_KEY, Treatment.SHARDING_KEY);
         add(PropertyKeys.TRANSACTION_PREPARED, Treatment.TRANSACTION);
         add(PropertyKeys.REPLY_TO_CLIENT, Treatment.REQUESTER);

@@ -30,6 +30,8 @@ final class PropertyRewrite {
     private static final byte VALUE_END = (byte) MessageProperties.VALUE_END;
     private static final int MIN_ENTRY_BYTES = 3;
     private static final int USUAL_BYTES = 512;
+    private static final int DELIVERY_BYTES = 64; // three names and two numbers
+
     private static final byte[] UNIQUE_KEY_NAME = ascii(PropertyKeys.UNIQUE_KEY);
     private static final byte[] DELAY = ascii(PropertyKeys.DELAY);
     private static final byte[] DELAY_SECONDS = ascii(PropertyKeys.TIMER_DELAY_SEC);
@@ -62,6 +64,8 @@ final class PropertyRewrite {
     private Treatment timer; // KEEP: the message has no delivery time
     private long deliverAt; // 0: none
     private long timerValue;
+    private long startTime; // 0: none
+
     private String recalled = ""; // as the producer names it
     private boolean isTransactional;
     private boolean hasShardingKey;
@@ -152,6 +156,7 @@ final class PropertyRewrite {
         hasAddress = false;
         timer = Treatment.KEEP;
         deliverAt = 0;
+        startTime = 0;
         recalled = "";
         if (textLength > maxTextBytes) {
             throw IllegalMessage.propertiesTooLong(textLength);
@@ -192,6 +197,7 @@ final class PropertyRewrite {
                 uniqueKeyOffset = length + valueStart - start;
                 uniqueKeyLength = valueLength;
             }
+            case START_TIME -> startTime = StartTimes.parse(text, valueStart, valueLength);
             case SHARDING_KEY -> hasShardingKey = true;
             case PRIORITY ->
                     priority =
@@ -416,6 +422,22 @@ final class PropertyRewrite {
     /** Whether the message is marked as part of a transaction. */
     boolean isTransactional() {
         return isTransactional;
+    }
+
+    /** The delivery time of a cloud's client; 0 if it has none, or one of Apache's properties counts. */
+    long startTime() {
+        return timer == Treatment.KEEP && delayLevel == 0 ? startTime : 0;
+    }
+
+    /** Makes that the delivery time. */
+    void waitForStartTime() {
+        timer = Treatment.DELIVER_AT;
+        timerValue = startTime;
+    }
+
+    /** Whether {@link #addDelivery} would succeed. */
+    boolean hasRoomForDelivery(String topic) {
+        return length + topic.length() + DELIVERY_BYTES <= MessageProperties.MAX_BYTES;
     }
 
     /** Delivery time in milliseconds that the producer asks for; 0: now. */

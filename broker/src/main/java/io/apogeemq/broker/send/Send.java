@@ -133,6 +133,7 @@ final class Send implements AutoCloseable {
     @Override
     public void close() {
         claim.close();
+        batchRewrite.end();
         request = null;
         reply = null;
         header = null;

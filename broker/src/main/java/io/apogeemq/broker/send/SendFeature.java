@@ -90,12 +90,14 @@ public final class SendFeature {
         var namedCopies = new NamedCopies(host.store(), needs.transactions::isFresh);
         var repeats = new Repeats(deduplicator, namedCopies);
         var receipts = new Receipts(core.acks(), host.identity(), config.get());
+        var startTimes = new StartTimes(host.live(), host.clock());
+        core.stats().addStatusRows(startTimes::statusRows);
         return new SendProcessor(
                 new MessageChecks(core, config),
                 requesters,
-                new Destinations(host, config, needs.transactions, needs.timers),
+                new Destinations(host, config, needs.transactions, needs.timers, startTimes),
                 new LightSends(core),
-                new PackedSend(core, config, repeats, receipts),
+                new PackedSend(core, config, repeats, receipts, startTimes),
                 repeats,
                 new Appends(core, needs.transactions),
                 receipts,

@@ -16,6 +16,8 @@ import java.util.Optional;
  * <p>Threads: as the record.
  */
 record HalfRecord(SourceRecord record) {
+    /** The name in Aliyun's client. */
+    private static final String IMMUNITY_OF_CLOUDS = "CheckImmunityTimeInSeconds";
 
     boolean isInHalfTopic() {
         return record.topic().equals(TopicName.TRANSACTION_HALF) && record.queueId() == 0;
@@ -60,7 +62,10 @@ record HalfRecord(SourceRecord record) {
 
     /** How long the producer is not asked. */
     long immunityMillis(Duration usual) {
-        long seconds = numberOr(PropertyKeys.CHECK_IMMUNITY_TIME_IN_SECONDS, -1);
+        long seconds =
+                numberOr(
+                        PropertyKeys.CHECK_IMMUNITY_TIME_IN_SECONDS,
+                        numberOr(IMMUNITY_OF_CLOUDS, -1));
         return seconds < 0 ? usual.toMillis() : Duration.ofSeconds(seconds).toMillis();
     }
 

@@ -396,6 +396,7 @@ class TransactionsTest {
             broker.createTopic("Orders", 1, 6);
 
             producer.send("Orders", 0, "immune", "CHECK_IMMUNITY_TIME_IN_SECONDS\001600\2");
+            producer.send("Orders", 0, "ofCloud", "CheckImmunityTimeInSeconds\001600\2");
             producer.send("Orders", 0, "asked");
 
             assertEquals("asked", producer.awaitQuestion().header().msgId());

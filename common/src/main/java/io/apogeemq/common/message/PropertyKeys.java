@@ -26,6 +26,9 @@ public final class PropertyKeys {
     /** Due time in milliseconds since 1970. */
     public static final String TIMER_DELIVER_MS = "TIMER_DELIVER_MS";
 
+    /** The same in the clients of Aliyun's and Tencent's clouds. It counts only without those above, and is not reserved. */
+    public static final String START_DELIVER_TIME = "__STARTDELIVERTIME";
+
     public static final String SHARDING_KEY = "__SHARDINGKEY";
 
     /** See {@link Priority}. */

@@ -53,6 +53,7 @@ public final class Doctor {
                     new ExpiringMessages(),
                     new GrowingDeadLetters(),
                     new OldTransactions(),
+                    new EarlyMessages(),
                     new UnorderedGroups(),
                     new TroubledGroups(),
                     new PartialSums(),

@@ -15,6 +15,7 @@ import io.apogeemq.admin.finding.Verdict;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
 import io.apogeemq.common.Live;
@@ -739,6 +740,29 @@ class DoctorTest {
         assertSays(finding, "has not asked producer group T about at least 1 open transaction");
         assertEquals("unasked", finding.variant());
         assertTrue(finding.remedy(Locale.ENGLISH).contains("setCreateTopicKey(\"Orders\")"));
+    }
+
+    @Test
+    void namesATimedMessageThatCouldNotWait() {
+        servers.startMaster("m");
+        patient.createTopic("Orders", 1);
+        try (var producer =
+                Producer.builder().connections(patient.admin().connections()).group("P").build()) {
+            producer.send(
+                    Message.builder("Orders")
+                            .body("x")
+                            .property("__STARTDELIVERTIME", "9999999999999")
+                            .build());
+        }
+
+        assertSays(
+                Patient.of(
+                        Patient.await(
+                                new Doctor(patient.admin())::examine,
+                                it -> Patient.kinds(it).contains(Kind.EARLY_MESSAGES)),
+                        Kind.EARLY_MESSAGES),
+                "Orders",
+                "timerMaxDelaySec");
     }
 
     @Test

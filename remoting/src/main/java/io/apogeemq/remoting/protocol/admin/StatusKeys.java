@@ -17,6 +17,8 @@ public final class StatusKeys {
 
     // The state of the broker and its disk.
     public static final String DISK_FREE_BYTES = "apogee.diskFreeBytes";
+    public static final String EARLY_REASON = "apogee.earlyMessageReason";
+    public static final String EARLY_TOPIC = "apogee.earlyMessageTopic";
     public static final String LOG_DISK_ID = "apogee.logDiskId";
     public static final String REFUSED_CLIENT = "apogee.refusedClient";
     public static final String RELEASE = "apogee.release";
