@@ -13,6 +13,7 @@ groups: {}
 users: {}
 
 # Lines of node.conf: keys of docs/reference/configuration.md. They go into a ConfigMap, and a change restarts the pods.
+# replicaSetPrefix names the replica sets of a new cluster, for example beside Apache's broker-a.
 settings: {}
 javaOptions: ""
 # text or json

@@ -25,7 +25,7 @@ check_settings() {
 
 check_fixed_settings() {
     [ -n "${DEPLOYED_SETTINGS:-}" ] || return 0
-    for key in brokerClusterName mappedFileSizeCommitLog mappedFileSizeConsumeQueue; do
+    for key in brokerClusterName replicaSetPrefix mappedFileSizeCommitLog mappedFileSizeConsumeQueue; do
         old=$(printf '%s\n' "$DEPLOYED_SETTINGS" | sed -n "s/^$key=//p")
         [ "$old" != "$(sed -n "s/^$key=//p" "$mounted/node.conf")" ] || continue
         # While a pod is broken, the change may be the way back.

@@ -21,10 +21,12 @@ ln -s /etc/apogeemq/secrets.conf /etc/apogeemq/password.key "$folder/"
 printf '%s\n' "$NODE_CONF" >"$folder/node.conf"
 nodes=$(sed -n 's/^nodes=//p' "$folder/node.conf")
 first=${nodes%%,*}
+named=$(sed -n 's/^replicaSetPrefix=//p' "$folder/node.conf")
+prefix=${named:-broker}
 
 # The first three pods begin with all sets. Further pods join as new ones, since their zones may have changed.
 sets=0
-for set in /backups/broker-?; do
+for set in /backups/"$prefix"-?; do
     if [ ! -r "$set" ] || ls "$set"/backup-* >/dev/null 2>&1; then
         sets=$((sets + 1))
     else
@@ -36,12 +38,12 @@ if [ "$sets" -ge 3 ] && [ "$sets" -lt "$REPLICAS" ]; then
     refuse "only $sets of $REPLICAS replica sets have a backup. To restore without the others' messages, add --set replicas=$sets, and raise it afterwards."
 fi
 if [ "$sets" -gt 3 ]; then
-    mqadmin initCluster --nodes "$nodes" --replicaSets "$sets" --dir /tmp/cluster >/dev/null
+    mqadmin initCluster --nodes "$nodes" --replicaSets "$sets" ${named:+--replicaSetPrefix "$named"} --dir /tmp/cluster >/dev/null
     cp "/tmp/cluster/$first/plan" "$folder/"
 fi
 # Without the plan of the former cluster.
 mkdir /tmp/backups
-ln -s /backups/broker-? /tmp/backups/
+ln -s /backups/"$prefix"-? /tmp/backups/
 
 APOGEE_NODE_NAME=$first APOGEE_STATE_DIR=$folder \
     mqstore restoreNode "$folder" --from /tmp/backups ${UNTIL:+--until "$UNTIL"} 2>&1 | tee "$log" | sed -u '/^Start the nodes/d; /foundCluster/d'

@@ -25,6 +25,6 @@
 {{- /* A new cluster spreads its topics over all sets. Later, a new set may follow hours of copying. */}}
 {{- $brokers := list }}
 {{- range until (ternary (int .Values.replicas) 3 .Release.IsInstall) }}
-{{- $brokers = append $brokers (print "broker-" (include "apogeemq.letter" .)) }}
+{{- $brokers = append $brokers (print (($.Values.settings).replicaSetPrefix | default "broker") "-" (include "apogeemq.letter" .)) }}
 {{- end }}
 {{ include "apogeemq.apply" (dict "root" . "brokers" $brokers "files" $declared.files "env" (concat $env $declared.env)) }}

@@ -42,12 +42,18 @@ public record ClusterPlan(
     /** The members of a replica set, if there are as many nodes. */
     public static final int COPIES = 3;
 
+    /** The replica sets are named {@code broker-a} and so on, unless a new cluster takes another prefix. */
+    public static final String USUAL_PREFIX = "broker";
+
+    /** As a regular expression. */
+    static final String PREFIX = "[A-Za-z0-9][A-Za-z0-9-]{0,39}";
+
     private static final int FIRST_BROKER_PORT = 10_911;
     private static final int PORTS_PER_SET = 10;
     private static final int MAX_PORT = 65_535;
     private static final Pattern HOST =
             Pattern.compile("\\p{Alnum}[\\w.-]{0,252}|(\\p{XDigit}{0,4}:){2,7}\\p{XDigit}{0,4}");
-    private static final Pattern SET_NAME = Pattern.compile("broker-[a-z]");
+    private static final Pattern SET_NAME = Pattern.compile(PREFIX + "-[a-z]");
     private static final Pattern CONTROLLER_ID = Pattern.compile("n\\d{1,9}");
     private static final Pattern WILDCARD = Pattern.compile("[0.:]+");
 
@@ -68,12 +74,16 @@ public record ClusterPlan(
             }
         }
 
-        static ReplicaSet numbered(int index, List<String> nodes, String model) {
+        static ReplicaSet numbered(String prefix, int index, List<String> nodes, String model) {
             return new ReplicaSet(
-                    "broker-" + (char) ('a' + index),
+                    setName(prefix, index),
                     FIRST_BROKER_PORT + index * PORTS_PER_SET,
                     nodes,
                     model);
+        }
+
+        String prefix() {
+            return brokerName.substring(0, brokerName.lastIndexOf('-'));
         }
 
         ReplicaSet on(List<String> others) {
@@ -119,7 +129,15 @@ public record ClusterPlan(
 
     /** By the positions of the nodes. */
     public ClusterPlan(List<String> nodes, int replicaSets) {
-        this(nodes, setsByPosition(checked(nodes), replicaSets), controllersByPosition(nodes));
+        this(nodes, replicaSets, USUAL_PREFIX);
+    }
+
+    /** The same with other names of the replica sets. */
+    public ClusterPlan(List<String> nodes, int replicaSets, String prefix) {
+        this(
+                nodes,
+                setsByPosition(checked(nodes), replicaSets, prefix),
+                controllersByPosition(nodes));
     }
 
     /** Each node leads one replica set. */
@@ -130,6 +148,19 @@ public record ClusterPlan(
     /** Splits {@code mq1,mq2,mq3}. */
     public static List<String> split(String nodes) {
         return Stream.of(nodes.split("[,;\\s]+")).filter(node -> !node.isEmpty()).toList();
+    }
+
+    /** The name of a replica set, counted from 0. */
+    public static String setName(String prefix, int index) {
+        return prefix + '-' + (char) ('a' + index);
+    }
+
+    /** What the prefix should be, if it is wrong. */
+    public static Optional<String> expectedOfPrefix(String prefix) {
+        return prefix.matches(PREFIX)
+                ? Optional.empty()
+                : Optional.of(
+                        "up to 40 letters, digits and hyphens, which don't begin with a hyphen");
     }
 
     /** What the list should be, if it is wrong. */
@@ -159,21 +190,22 @@ public record ClusterPlan(
         return List.copyOf(nodes);
     }
 
-    private static List<ReplicaSet> setsByPosition(List<String> nodes, int count) {
+    private static List<ReplicaSet> setsByPosition(List<String> nodes, int count, String prefix) {
         if (count < 1 || count > nodes.size()) {
             throw new IllegalArgumentException(
                     "expected at least one replica set, and at most one for each node");
         }
-        return IntStream.range(0, count).mapToObj(index -> setAt(nodes, index)).toList();
+        return IntStream.range(0, count).mapToObj(index -> setAt(nodes, index, prefix)).toList();
     }
 
-    private static ReplicaSet setAt(List<String> nodes, int index) {
+    private static ReplicaSet setAt(List<String> nodes, int index, String prefix) {
         int copies = Math.min(COPIES, nodes.size());
         int lastBlock = (nodes.size() / copies - 1) * copies;
         int first = Math.min(index - index % copies, lastBlock);
         List<String> block =
                 nodes.subList(first, first == lastBlock ? nodes.size() : first + copies);
         return ReplicaSet.numbered(
+                prefix,
                 index,
                 IntStream.range(0, copies)
                         .mapToObj(copy -> block.get((index - first + copy) % block.size()))
@@ -210,6 +242,11 @@ public record ClusterPlan(
                 nodes.stream().map(name).toList(),
                 sets.stream().map(it -> it.on(it.nodes.stream().map(name).toList())).toList(),
                 controllerNodes().stream().collect(Collectors.toMap(name, controllerIds::get)));
+    }
+
+    /** Of the names of all replica sets. */
+    public String prefix() {
+        return sets.isEmpty() ? USUAL_PREFIX : sets.get(0).prefix();
     }
 
     public int replicaSets() {

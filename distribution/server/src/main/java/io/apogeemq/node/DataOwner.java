@@ -50,6 +50,7 @@ public final class DataOwner {
         if (Files.exists(file)) {
             ConfigValues noted = SCHEMA.resolver().file(ConfigFile.read(file)).resolve();
             requireSameCluster(ClusterPlan.split(noted.text(CLUSTER) + ',' + noted.text(KEYS)));
+            requireSamePrefix(noted.text(NodeKeys.PREFIX));
             String owner = noted.text(NodeKeys.NODE_NAME);
             if (!node.recorded().isRecorded()) {
                 ClusterPlan before = NodeKeys.plan(noted);
@@ -62,6 +63,14 @@ public final class DataOwner {
             throw wrong(
                     NodeKeys.STATE_DIR,
                     "the node's data is in '" + usual + "', so move that folder there first");
+        }
+    }
+
+    private void requireSamePrefix(String noted) {
+        if (!noted.equals(node.plan().prefix())) {
+            throw wrong(
+                    NodeKeys.PREFIX,
+                    "only a new cluster can take another one, so go back to '" + noted + "'");
         }
     }
 
@@ -158,6 +167,12 @@ public final class DataOwner {
                         .with(
                                 NodeKeys.REPLICA_SETS.name(),
                                 Integer.toString(node.plan().replicaSets()));
+        if (!node.plan().prefix().equals(ClusterPlan.USUAL_PREFIX)) {
+            // Releases that know no prefix then refuse this file, and found no second cluster.
+            note =
+                    note.with(NodeKeys.PREFIX.name(), node.plan().prefix())
+                            .with(ConfigSchema.STRICT.name(), "true");
+        }
         if (own.size() > 1) {
             note = note.with(KEYS.name(), String.join(",", own.subList(1, own.size())));
         }

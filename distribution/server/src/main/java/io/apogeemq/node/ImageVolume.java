@@ -45,12 +45,13 @@ public final class ImageVolume {
         if (isSame(volume, data)) {
             return own;
         }
-        if (!hasData(volume)) {
+        String firstSet = ClusterPlan.setName(own.text(NodeKeys.PREFIX), 0);
+        if (!hasData(volume, firstSet)) {
             boolean hasPlace =
                     own.isSet(NodeKeys.STATE_DIR) || Files.isWritable(folder) || Files.exists(data);
             return hasPlace ? own : withVolume;
         }
-        if (hasData(data)) {
+        if (hasData(data, firstSet)) {
             throw new ConfigException(
                     "both '%s' and '%s' have a node's data; move the outdated one away, or choose one with the argument stateDir=FOLDER"
                             .formatted(volume, data));
@@ -79,9 +80,9 @@ public final class ImageVolume {
     }
 
     /** A store that was copied in for the first start has no owner yet. */
-    private static boolean hasData(Path data) {
+    private static boolean hasData(Path data, String firstSet) {
         return Files.exists(data.resolve(DataOwner.FILE))
-                || Files.exists(data.resolve("broker-a").resolve(OldStore.LOG));
+                || Files.exists(data.resolve(firstSet).resolve(OldStore.LOG));
     }
 
     private static boolean isSame(Path one, Path other) {

@@ -29,7 +29,10 @@ public final class JoinMarker {
     private static final String HEADING =
             "# Written by mqnode: what this node has had, so that it notices a missing volume.\n";
     private static final Pattern LINE =
-            Pattern.compile("(?m)^\\h*(broker-\\w)(?: (\\p{XDigit}{1,8}) (\\d{1,18}))?");
+            Pattern.compile(
+                    "(?m)^\\h*("
+                            + ClusterPlan.PREFIX
+                            + "-\\w)(?: (\\p{XDigit}{1,8}) (\\d{1,18}))?");
 
     private record Note(int store, long confirmed) {
         static final Note NONE = new Note(0, 0);

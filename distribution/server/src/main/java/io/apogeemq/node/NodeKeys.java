@@ -39,6 +39,13 @@ public final class NodeKeys {
                     .means("Number of replica sets, the same on each node.")
                     .build();
 
+    public static final ConfigKey PREFIX =
+            ConfigKey.string("replicaSetPrefix")
+                    .defaultsTo(ClusterPlan.USUAL_PREFIX)
+                    .checkedBy(ClusterPlan::expectedOfPrefix)
+                    .means(
+                            "Begins the names of the replica sets, the same on each node. It can't change later.")
+                    .build();
     public static final ConfigKey GENERATION =
             ConfigKey.integer("nodeGeneration")
                     .range(0, Integer.MAX_VALUE)
@@ -72,6 +79,7 @@ public final class NodeKeys {
             NODES,
             LATER_NODES,
             REPLICA_SETS,
+            PREFIX,
             GENERATION,
             STATE_DIR,
             CONSOLE_PORT,
@@ -98,7 +106,9 @@ public final class NodeKeys {
         }
         try {
             return new ClusterPlan(
-                    nodes, values.isSet(REPLICA_SETS) ? values.intOf(REPLICA_SETS) : nodes.size());
+                    nodes,
+                    values.isSet(REPLICA_SETS) ? values.intOf(REPLICA_SETS) : nodes.size(),
+                    values.text(PREFIX));
         } catch (IllegalArgumentException e) {
             throw wrong(values, REPLICA_SETS, e.getMessage());
         }

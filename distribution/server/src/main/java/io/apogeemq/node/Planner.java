@@ -178,7 +178,10 @@ public final class Planner {
     }
 
     private void addSet(String leader) {
-        sets.add(ReplicaSet.numbered(sets.size(), List.of(leader), sets.get(0).brokerName()));
+        ReplicaSet first = sets.get(0);
+        sets.add(
+                ReplicaSet.numbered(
+                        first.prefix(), sets.size(), List.of(leader), first.brokerName()));
     }
 
     /** While a node lacks its zone, a move could as well do harm. */

@@ -72,6 +72,6 @@ public record Replacements(Map<Integer, List<String>> names) {
                 nodes.set(i, at(i).get(generation(i)));
             }
         }
-        return new ClusterPlan(nodes, plan.replicaSets());
+        return new ClusterPlan(nodes, plan.replicaSets(), plan.prefix());
     }
 }

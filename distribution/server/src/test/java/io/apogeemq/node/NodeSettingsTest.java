@@ -10,6 +10,7 @@ import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -165,6 +166,27 @@ class NodeSettingsTest {
         var refused = assertThrows(ConfigException.class, () -> new DataOwner(read(edit)).check());
 
         assertTrue(refused.getMessage().contains(advice), refused.getMessage());
+    }
+
+    @Test
+    void aPrefixNamesAllSetsAndIsOnlyForANewCluster() throws IOException {
+        NodeSettings node = read("replicaSetPrefix=mq-2");
+        use(node);
+        var marker = new JoinMarker(DurableFiles.onDisk(), () -> node);
+        marker.seatOf("mq-2-b").noteMaster();
+
+        assertEquals(List.of("mq-2-a", "mq-2-b", "mq-2-c"), ofBrokers(node, "brokerName"));
+        assertTrue(
+                Planner.add(node.recorded(), List.of("d"), Zones.NONE)
+                        .goal()
+                        .brokerNames()
+                        .contains("mq-2-d"));
+        assertTrue(
+                new JoinMarker(DurableFiles.onDisk(), () -> node).seatOf("mq-2-b").hasHadMaster());
+        new DataOwner(read("replicaSetPrefix=mq-2")).check();
+        var refused = assertThrows(ConfigException.class, () -> new DataOwner(read("")).check());
+        assertTrue(refused.getMessage().contains("go back to 'mq-2'"), refused.getMessage());
+        assertThrows(ConfigException.class, () -> read("replicaSetPrefix=../mq"));
     }
 
     @ParameterizedTest

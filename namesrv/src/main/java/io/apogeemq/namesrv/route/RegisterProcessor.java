@@ -40,6 +40,8 @@ public final class RegisterProcessor {
     private static final Logger log = LoggerFactory.getLogger(RegisterProcessor.class);
     private static final Duration WARN_PAUSE = Duration.ofMinutes(1);
     private static final String CONNECTION_CLOSED = "the broker's connection is closed";
+    private static final String NODES_NEED_PREFIX =
+            ". Nodes beside other brokers need initCluster --replicaSetPrefix";
     private static final byte[] NO_BODY = {};
     private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(120);
 
@@ -126,7 +128,8 @@ public final class RegisterProcessor {
                         + " is not registered: "
                         + holder
                         + " is registered and alive; stop one of them, or give it another"
-                        + " brokerName, brokerId or address");
+                        + " brokerName, brokerId or address"
+                        + NODES_NEED_PREFIX);
     }
 
     private void removeDead(LiveBroker holder) {
@@ -309,7 +312,9 @@ public final class RegisterProcessor {
         warnings.warn(
                 log,
                 "two brokers with the same identity: stop one of them, or give it another brokerName,"
-                        + " brokerId or address broker={} id={} rejected={} registered={}",
+                        + " brokerId or address"
+                        + NODES_NEED_PREFIX
+                        + " broker={} id={} rejected={} registered={}",
                 broker.brokerName(),
                 broker.brokerId(),
                 broker.address().address(),

@@ -40,7 +40,10 @@ public record NodeLayout(
                             ZoneSafety.of(plan, plan.now().sets(), nodes)));
         }
         // The nodes may differ in replicaSets, and those of release 0.5 don't tell it.
-        var written = new ClusterPlan(nodes.get(0).nodes());
+        List<String> names = nodes.get(0).nodes();
+        String prefix =
+                Plan.newestOf(nodes).map(it -> it.now().prefix()).orElse(ClusterPlan.USUAL_PREFIX);
+        var written = new ClusterPlan(names, names.size(), prefix);
         Set<String> known = new HashSet<>();
         nodes.forEach(it -> known.addAll(it.logEnds().keySet()));
         brokers.forEach(it -> known.add(it.brokerName()));

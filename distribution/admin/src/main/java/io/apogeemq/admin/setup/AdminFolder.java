@@ -31,7 +31,7 @@ final class AdminFolder {
             # For mqadmin and mqconsole: --context THIS_FOLDER, or APOGEE_CONTEXT=THIS_FOLDER
             namesrvAddr=%s
             controllerAddr=%s
-            clusterName=DefaultCluster
+            clusterName=%s
             tlsClientTrustCertPath=ca.pem
 
             # This super user can also sign in to the console.
@@ -60,9 +60,13 @@ final class AdminFolder {
 
     private AdminFolder() {}
 
-    static String newContext(ClusterPlan plan, Credentials admin) {
+    static String newContext(ClusterPlan plan, String clusterName, Credentials admin) {
         return CONTEXT.formatted(
-                plan.nameServers(), plan.controllers(), admin.accessKey(), admin.secretKey());
+                plan.nameServers(),
+                plan.controllers(),
+                clusterName,
+                admin.accessKey(),
+                admin.secretKey());
     }
 
     static void add(NewFiles files, ClusterPlan plan, ClusterOrigin origin, SharedNames shared) {

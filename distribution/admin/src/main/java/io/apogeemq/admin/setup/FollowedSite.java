@@ -163,6 +163,11 @@ final class FollowedSite implements ClusterOrigin {
     }
 
     @Override
+    public String prefix() {
+        return goal.prefix();
+    }
+
+    @Override
     public Authority authority() {
         return authority;
     }

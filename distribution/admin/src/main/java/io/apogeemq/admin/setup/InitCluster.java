@@ -77,6 +77,12 @@ public final class InitCluster {
                                         FollowedSite.OPTION,
                                         "make it the standby site of the running cluster that has this administrator's folder")))
                 .value(
+                        "clusterName",
+                        "name of the cluster, which must differ from that of other brokers beside it (default: DefaultCluster)")
+                .value(
+                        NodeKeys.PREFIX.name(),
+                        "name the replica sets PREFIX-a, PREFIX-b and so on, which they keep for good (default: broker)")
+                .value(
                         "stateDir",
                         "where each machine keeps messages and logs (default: the node's folder)")
                 .with(Authority.options())
@@ -103,7 +109,7 @@ public final class InitCluster {
         }
         requireRoom(dir, nodes);
         try (ClusterOrigin origin = ClusterOrigin.of(call, nodes)) {
-            Plan first = plan(nodes, origin.replicaSets(), zones);
+            Plan first = plan(nodes, origin.replicaSets(), origin.prefix(), zones);
             filesOf(first, zones, origin, shared, stateDir).writeInto(dir);
             print(
                     call,
@@ -145,21 +151,23 @@ public final class InitCluster {
         }
     }
 
-    private static Plan plan(List<String> nodes, int sets, Zones zones) {
+    private static Plan plan(List<String> nodes, int sets, String prefix, Zones zones) {
         Plan usual =
                 sets > nodes.size()
-                        ? shrunk(nodes, sets)
-                        : Plan.unrecorded(new ClusterPlan(nodes, sets), Replacements.NONE);
+                        ? shrunk(nodes, sets, prefix)
+                        : Plan.unrecorded(new ClusterPlan(nodes, sets, prefix), Replacements.NONE);
         return Planner.isSpread(usual.now(), zones)
                 ? usual
                 : beginningAt(Planner.spread(usual, zones));
     }
 
     /** More sets than nodes, for the standby or the backup of a cluster that has shrunk. Only a plan can say that. */
-    private static Plan shrunk(List<String> nodes, int sets) {
+    private static Plan shrunk(List<String> nodes, int sets, String prefix) {
         List<String> gone =
                 IntStream.range(nodes.size(), sets).mapToObj(it -> "gone_" + it).toList();
-        var larger = new ClusterPlan(Stream.concat(nodes.stream(), gone.stream()).toList());
+        var larger =
+                new ClusterPlan(
+                        Stream.concat(nodes.stream(), gone.stream()).toList(), sets, prefix);
         return beginningAt(
                 Planner.remove(Plan.unrecorded(larger, Replacements.NONE), gone, Zones.NONE));
     }

@@ -52,19 +52,28 @@ final class NodeFolder {
     }
 
     static ConfigFile settings(ClusterPlan plan, String node) {
-        return ConfigFile.parse(
-                NodeFiles.SETTINGS,
-                SETTINGS.formatted(
-                        node,
-                        String.join(",", plan.nodes()),
-                        Math.min(plan.nodes().size(), plan.replicaSets())));
+        return named(
+                ConfigFile.parse(
+                        NodeFiles.SETTINGS,
+                        SETTINGS.formatted(
+                                node,
+                                String.join(",", plan.nodes()),
+                                Math.min(plan.nodes().size(), plan.replicaSets()))),
+                plan);
+    }
+
+    private static ConfigFile named(ConfigFile settings, ClusterPlan plan) {
+        return plan.prefix().equals(ClusterPlan.USUAL_PREFIX)
+                ? settings
+                : settings.with(NodeKeys.PREFIX.name(), plan.prefix());
     }
 
     /** Returns the settings with the node's place in the plan. The list must be valid even if a recorded plan overrides it. */
     static ConfigFile placed(ConfigFile settings, Plan plan, String node) {
         List<String> nodes = (plan.leaving().contains(node) ? plan.now() : plan.goal()).nodes();
         int sets = Math.min(nodes.size(), plan.goal().replicaSets());
-        return settings.with(NodeKeys.NODE_NAME.name(), node)
+        return named(settings, plan.goal())
+                .with(NodeKeys.NODE_NAME.name(), node)
                 .with(NodeKeys.NODES.name(), String.join(",", nodes))
                 .with(NodeKeys.REPLICA_SETS.name(), Integer.toString(sets))
                 .with(NodeKeys.GENERATION.name(), Integer.toString(plan.generation(node)));

@@ -75,8 +75,8 @@ final class NodeUnit {
             mounts.append(
                     "RequiresMountsFor="
                             + parent
-                            + "/data/broker-"
-                            + (char) ('a' + set)
+                            + "/data/"
+                            + ClusterPlan.setName(plan.prefix(), set)
                             + "/commitlog\n");
         }
         // Others may have files in stateDir too, so only these two folders are handed over.

@@ -217,14 +217,11 @@ public final class ReplaceNode {
         String advice =
                 "these servers are not the nodes of initCluster; use removeController and cleanBrokerMetadata";
         try {
-            var plan =
-                    new ClusterPlan(
-                            nodes,
-                            (int)
-                                    new ClusterPlan(nodes)
-                                            .sets().stream()
-                                                    .filter(it -> sets.containsKey(it.brokerName()))
-                                                    .count());
+            String prefix = settings.getOrDefault("brokerName", "").replaceFirst("-[a-z]$", "");
+            long count =
+                    new ClusterPlan(nodes, nodes.size(), prefix)
+                            .brokerNames().stream().filter(sets::containsKey).count();
+            var plan = new ClusterPlan(nodes, (int) count, prefix);
             if (!plan.controllers().equals(settings.get("controllerAddr"))) {
                 throw new CommandFailed(advice);
             }

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.admin.Context;
+import io.apogeemq.broker.BrokerConfig;
+import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.common.Slow;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.config.ConfigFile;
@@ -31,6 +33,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -356,6 +359,34 @@ class InitClusterTest {
         assertEquals("b", node.zone());
         assertTrue(node.recorded().isDone() && zones.isSafe(node.plan()), node.recorded()::text);
         assertTrue(run.out().contains("mq3 runs 4 brokers"), run.out());
+    }
+
+    @Test
+    void aClusterBesideAnotherTakesItsOwnNames() throws IOException {
+        assertDone(
+                init(
+                        folder,
+                        "--nodes",
+                        "mq1",
+                        "--clusterName",
+                        "Nodes",
+                        "--replicaSetPrefix",
+                        "mq"));
+
+        BrokerConfig broker =
+                NodeSettings.read(folder.resolve("mq1"), Map.of(), List.of()).brokers().get(0);
+        assertEquals("mq-a", broker.values().text(BrokerConfigKeys.BROKER_NAME));
+        assertEquals("Nodes", broker.values().text(BrokerConfigKeys.BROKER_CLUSTER_NAME));
+        assertEquals(Optional.of("Nodes"), Context.read(folder.resolve("admin")).clusterName());
+        assertTrue(
+                Files.readString(folder.resolve("mq1/apogeemq.service")).contains("/data/mq-a/"));
+        for (String wrong : List.of("a_b", "a.b", "a b", "ü", "x".repeat(41))) {
+            assertEquals(
+                    2,
+                    init(folder.resolve("other"), "--nodes", "mq1", "--replicaSetPrefix", wrong)
+                            .exitCode(),
+                    wrong);
+        }
     }
 
     @Test

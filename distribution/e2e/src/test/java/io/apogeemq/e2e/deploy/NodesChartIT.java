@@ -63,16 +63,32 @@ class NodesChartIT {
         assertTrue(String.join("\n", helm.err()).contains(advice), helm::toString);
     }
 
+    @Test
+    void theJobWaitsForTheSetsOfAPrefix() {
+        OsProcess helm =
+                STAGE.finish(
+                        "helm",
+                        "template",
+                        "mq",
+                        path(NODES),
+                        SET + "settings.replicaSetPrefix=mq,topics.orders.queues=4");
+
+        String rendered = String.join("\n", helm.out());
+        assertTrue(
+                rendered.contains("mq-a,mq-b,mq-c") && rendered.contains("replicaSetPrefix=mq"),
+                helm::toString);
+    }
+
     /** A full claim leaves such backups. */
     @Test
     void aRestoreRefusesToLeaveOutAReplicaSet() throws IOException {
-        String backups = "/var/lib/apogeemq/saved/broker-";
+        String backups = "/var/lib/apogeemq/saved/";
         for (String file : List.of("a/backup-1", "b/backup-1", "c/backup-1", "d/unfinished")) {
-            STAGE.write("job", backups + file, "");
+            STAGE.write("job", backups + "broker-" + file, "");
         }
         String script =
                 Files.readString(STAGE.deployFile("helm/" + NODES + "/scripts/restore.sh"))
-                        .replace("/backups/broker-", backups)
+                        .replace(" /backups/\"", " " + backups + "\"")
                         .replace("/tmp/", "/var/lib/apogeemq/");
         String variables = "RELEASE=mq NAMESPACE=shop NODE_CONF=nodes=a,b,c REPLICAS=4\n";
 
