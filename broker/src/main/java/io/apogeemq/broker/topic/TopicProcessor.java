@@ -180,9 +180,12 @@ public final class TopicProcessor {
         TopicConfig changed =
                 present.orElse(wanted)
                         .withQueueNums(wanted.readQueueNums(), wanted.writeQueueNums())
-                        .withPerm(wanted.perm());
+                        .withPerm(
+                                wanted.perm() == QueuePermission.PAUSED
+                                        ? QueuePermission.READ
+                                        : wanted.perm());
         Map<String, String> attributes = present.isEmpty() ? adding(wanted.attributes()) : Map.of();
-        return topics.entriesFor(List.of(checked(changed, attributes)));
+        return topics.entriesFor(List.of(checked(changed, attributes).withPerm(wanted.perm())));
     }
 
     void answerWhenRegistered(Reply reply) {

@@ -7,7 +7,7 @@ package io.apogeemq.common.topic;
  * 1  inherit   topics may be created from this one
  * 2  write
  * 4  read
- * 8  priority  legacy, stored and ignored
+ * 8  priority  legacy, stored and ignored, except in {@link #PAUSED}
  * </pre>
  *
  * Source: broker spec, "Topics", section 1.
@@ -18,6 +18,9 @@ public final class QueuePermission {
     public static final int READ = 1 << 2;
     public static final int PRIORITY = 1 << 3;
     public static final int READ_WRITE = READ | WRITE;
+
+    /** While one broker has a topic so, routes show it as read-only on all. Only a step of a plan can set it. */
+    public static final int PAUSED = PRIORITY | READ;
 
     private QueuePermission() {}
 

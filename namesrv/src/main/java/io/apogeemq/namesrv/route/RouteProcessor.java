@@ -116,7 +116,10 @@ public final class RouteProcessor implements RequestProcessor {
         requireTimeToRegister(current);
         RouteSnapshot snapshot = routes.snapshot().showing(addresses);
         Optional<TopicPlacement> topic =
-                snapshot.topics().find(header.topic()).map(snapshot::withWayForRetries);
+                snapshot.topics()
+                        .find(header.topic())
+                        .map(snapshot::withWayForRetries)
+                        .map(TopicPlacement::asClientsSeeIt);
         boolean isStandard =
                 header.acceptStandardJsonOnly()
                         || request.version() >= FIRST_VERSION_WITH_STANDARD_JSON;

@@ -78,6 +78,11 @@ final class TopicOnBroker {
                 : this;
     }
 
+    /** The same. */
+    TopicOnBroker readOnly() {
+        return open(registered.withPerm(registered.perm() & QueuePermission.READ), mapping);
+    }
+
     boolean isSameRegistration(TopicOnBroker other) {
         return registered.equals(other.registered) && mapping.equals(other.mapping);
     }

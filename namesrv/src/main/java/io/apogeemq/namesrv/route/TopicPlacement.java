@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.route;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.common.topic.QueuePermission;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +52,20 @@ final class TopicPlacement {
     /** The sysFlag, which is the same on all brokers. */
     int topicSysFlag() {
         return brokers[0].registered().topicSysFlag();
+    }
+
+    /** For one answer. A pause closes all brokers at once, since keys would change their queues if they closed one by one. */
+    TopicPlacement asClientsSeeIt() {
+        for (TopicOnBroker broker : brokers) {
+            if (broker.registered().perm() == QueuePermission.PAUSED) {
+                return new TopicPlacement(
+                        topic,
+                        Arrays.stream(brokers)
+                                .map(TopicOnBroker::readOnly)
+                                .toArray(TopicOnBroker[]::new));
+            }
+        }
+        return this;
     }
 
     /** Adds a broker, or replaces its queues. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.namesrv.FakeConnection;
 import io.apogeemq.remoting.protocol.route.QueueData;
@@ -399,6 +400,29 @@ class RouteTableTest {
 
         assertSame(queues("x", "b"), queues("y", "b"));
         assertSame(queues("x", "b"), queues("z", "b"));
+    }
+
+    @Test
+    void aPauseOnOneBrokerClosesTheTopicOnAll() {
+        register(MASTER.registers("x", "z"));
+        TestBroker pausing = TestBroker.of("c", 0, "h2:1");
+
+        register(
+                pausing.registers(
+                        List.of(
+                                TopicConfig.of("x", 4, 4, QueuePermission.PAUSED),
+                                TopicConfig.named("y"))));
+        assertEquals(List.of(4, 4), permissionsInRoute("x"));
+
+        register(pausing.atVersion(2).registers("x", "y"));
+        assertEquals(List.of(6, 6), permissionsInRoute("x"));
+    }
+
+    private List<Integer> permissionsInRoute(String topic) {
+        TopicPlacement seen = table.snapshot().topics().find(topic).orElseThrow().asClientsSeeIt();
+        return table.snapshot().route(seen, TestBroker.PLAIN_VIEW).queueDatas().stream()
+                .map(QueueData::perm)
+                .toList();
     }
 
     @Test
