@@ -23,6 +23,7 @@ import io.apogeemq.remoting.transport.TransportWarmUp;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -77,6 +78,7 @@ public final class ClientConnections implements AutoCloseable {
     private final ClientMembers members = new ClientMembers();
     private final PendingReplies replies = new PendingReplies();
     private final RemotingClient client;
+    private final Optional<RemotingClient> toOthers;
     private final Caller signing;
     private final Supplier<Credentials> credentials;
     private final ClientTimer timer;
@@ -106,13 +108,18 @@ public final class ClientConnections implements AutoCloseable {
                         ? new EventLoops(name + "-io", from.ioThreads, EventLoops.Transport.AUTO)
                         : from.loops;
         this.timer = new ClientTimer(name + "-timer");
-        this.client =
-                new RemotingClient(
-                        ClientConfig.DEFAULT.withTls(tls),
-                        loops,
-                        BrokerRequests.table(members, replies, clock),
-                        new NewConnections());
-        this.signing = from.caller.orElseGet(() -> client.signingWith(credentials));
+        this.client = newClient(tls);
+        this.toOthers = from.others.map(it -> newClient(it.tls));
+        Caller usual = from.caller.orElseGet(() -> client.signingWith(credentials));
+        this.signing =
+                from.others
+                        .<Caller>map(
+                                it ->
+                                        new SplitCaller(
+                                                usual,
+                                                it.addresses,
+                                                toOthers.orElseThrow().signingWith(it.credentials)))
+                        .orElse(usual);
         Supplier<NameServerList> lists =
                 from.laterNameServers
                         .<Supplier<NameServerList>>map(
@@ -147,6 +154,14 @@ public final class ClientConnections implements AutoCloseable {
                     }
                 });
         log.info("client started clientId={} nameServers={}", clientId, list.text());
+    }
+
+    private RemotingClient newClient(ClientTls tls) {
+        return new RemotingClient(
+                ClientConfig.DEFAULT.withTls(tls),
+                loops,
+                BrokerRequests.table(members, replies, clock),
+                new NewConnections());
     }
 
     /** Creates a builder with default settings. */
@@ -331,6 +346,7 @@ public final class ClientConnections implements AutoCloseable {
         }
         timer.close();
         client.close();
+        toOthers.ifPresent(RemotingClient::close);
         if (ownsLoops) {
             loops.close();
         }
@@ -406,6 +422,9 @@ public final class ClientConnections implements AutoCloseable {
     public static final class Builder {
         private static final int MAX_IO_THREADS = 64;
 
+        private record Others(Set<String> addresses, ClientTls tls, Credentials credentials) {}
+
+        private Optional<Others> others = Optional.empty();
         private String nameServers = "";
         private Optional<Supplier<Credentials>> credentials = Optional.empty();
         private Optional<ClientTls> tls = Optional.empty();
@@ -458,6 +477,22 @@ public final class ClientConnections implements AutoCloseable {
         /** Whether and how to connect with TLS. Defaults to {@link ClientTls#ofProcess()}. */
         public Builder tls(ClientTls settings) {
             tls = Optional.of(requireNonNull(settings, "settings"));
+            return this;
+        }
+
+        /**
+         * Reaches some brokers with other TLS and credentials, for a tool in a mixed cluster. Neither side sees the other's.
+         *
+         * @param addresses as the brokers announce them
+         */
+        public Builder otherBrokers(
+                Set<String> addresses, ClientTls theirTls, Credentials theirCredentials) {
+            others =
+                    Optional.of(
+                            new Others(
+                                    Set.copyOf(addresses),
+                                    requireNonNull(theirTls, "theirTls"),
+                                    requireNonNull(theirCredentials, "theirCredentials")));
             return this;
         }
 
@@ -532,6 +567,7 @@ public final class ClientConnections implements AutoCloseable {
             ClientConnections connections = new ClientConnections(this);
             try {
                 connections.client.prepareTls();
+                connections.toOthers.ifPresent(RemotingClient::prepareTls);
             } catch (TlsException e) {
                 connections.close();
                 throw new ClientConfigException(e.getMessage());

@@ -74,7 +74,9 @@ final class ConnectionAdvice {
                         it ->
                                 "name the cluster's ca.pem as tlsClientTrustCertPath in '"
                                         + it.file()
-                                        + "'")
+                                        + "', or its address as "
+                                        + Context.OLD_BROKERS
+                                        + " there if the server is Apache's broker")
                 .orElse(
                         ADD_CONTEXT
                                 + ", or set APOGEE_TLS_ENABLE=true and APOGEE_TLS_CLIENT_TRUST_CERT_PATH");

@@ -1,15 +1,19 @@
 package io.apogeemq.admin;
 
+import io.apogeemq.client.connection.ClientConnections;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.NearestName;
 import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.remoting.tls.ClientTls;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +27,9 @@ public final class Context {
     public static final String OPTION = "context";
     public static final String VARIABLE = "APOGEE_CONTEXT";
     public static final String FILE_NAME = "context.conf";
+
+    /** The key with the addresses of Apache's brokers that run beside the nodes. */
+    public static final String OLD_BROKERS = "oldBrokerAddr";
 
     private static final int MAX_BYTES = 64 * 1024;
 
@@ -41,7 +48,11 @@ public final class Context {
                                     "clusterName",
                                     "accessKey",
                                     "secretKey",
-                                    "securityToken"),
+                                    "securityToken",
+                                    OLD_BROKERS,
+                                    "oldAccessKey",
+                                    "oldSecretKey",
+                                    "oldTls"),
                             TLS_FILES.keySet().stream().sorted())
                     .toList();
 
@@ -53,6 +64,21 @@ public final class Context {
         ConfigFile.read(file).typedEntries().forEach(this::take);
         if (nameServers().isEmpty()) {
             throw new UsageProblem("context '" + file + "' needs a line namesrvAddr=host:9876");
+        }
+        if (value("oldAccessKey").isPresent() != value("oldSecretKey").isPresent()) {
+            throw new UsageProblem(
+                    "context '" + file + "' needs both oldAccessKey and oldSecretKey, or neither");
+        }
+        if (value("oldTls")
+                .filter(
+                        it ->
+                                !it.matches("off|unverified")
+                                        && !Files.isRegularFile(folder().resolve(it)))
+                .isPresent()) {
+            throw new UsageProblem(
+                    "context '"
+                            + file
+                            + "': oldTls must be off, unverified, or a file with the certificates to trust");
         }
     }
 
@@ -146,6 +172,31 @@ public final class Context {
     /** The file with the authorities that the tools trust. */
     public Optional<Path> trustFile() {
         return value("tlsClientTrustCertPath").map(folder()::resolve);
+    }
+
+    /** The addresses of Apache's brokers that run beside the nodes; usually none. */
+    public List<String> oldBrokers() {
+        return ClusterPlan.split(value(OLD_BROKERS).orElse(""));
+    }
+
+    /** Lets connections reach those with their own user, and without the nodes' certificates. */
+    public void reachOldBrokers(ClientConnections.Builder connections) {
+        if (oldBrokers().isEmpty()) {
+            return;
+        }
+        String mode = value("oldTls").orElse("off");
+        ClientTls tls =
+                switch (mode) {
+                    case "off" -> ClientTls.OFF;
+                    case "unverified" -> ClientTls.unverified();
+                    default -> ClientTls.trusting(folder().resolve(mode)).withoutHostNameCheck();
+                };
+        connections.otherBrokers(
+                Set.copyOf(oldBrokers()),
+                tls,
+                value("oldAccessKey")
+                        .map(it -> new Credentials(it, value("oldSecretKey").orElseThrow()))
+                        .orElse(Credentials.NONE));
     }
 
     /** The value for a required option that a command line leaves out. */

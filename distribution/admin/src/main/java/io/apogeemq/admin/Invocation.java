@@ -214,6 +214,7 @@ public final class Invocation implements AutoCloseable {
     /** Gives further connections what those of {@link #admin} have. */
     public void secure(ClientConnections.Builder connections) {
         connections.credentials(credentials()).tls(tls());
+        context().ifPresent(it -> it.reachOldBrokers(connections));
     }
 
     /** Whether and how connections are encrypted. */

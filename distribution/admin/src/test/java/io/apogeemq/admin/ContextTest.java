@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,6 +133,31 @@ class ContextTest {
             String context = " --context " + contextOf(own);
             other.done("updateUser -u operator -p elsewhere -b " + other.address() + context);
             own.done("listUser" + context);
+        }
+    }
+
+    @Test
+    void oldBrokersGetOnlyTheirOwnUserAndNoOtherServerGetsThat() throws IOException {
+        try (GuardedBroker broker = new GuardedBroker(folder)) {
+            String own = Files.readString(Context.read(Path.of(contextOf(broker))).file());
+            String named = "oldBrokerAddr=" + broker.address();
+            String asOld =
+                    own.replace("accessKey", "oldAccessKey").replace("secretKey", "oldSecretKey");
+            ToIntFunction<String> listUsers =
+                    context ->
+                            CommandLineRun.of(
+                                            "listUser",
+                                            "-b",
+                                            broker.address(),
+                                            "--context",
+                                            context)
+                                    .exitCode();
+
+            assertEquals(0, listUsers.applyAsInt(write(asOld, named)));
+            assertEquals(1, listUsers.applyAsInt(write(own, named)));
+            assertEquals(1, listUsers.applyAsInt(write(asOld, "oldBrokerAddr=a.invalid:10911")));
+            assertEquals(2, listUsers.applyAsInt(write(own, named, "oldTls=yes")));
+            assertEquals(2, listUsers.applyAsInt(write(own, named, "oldAccessKey=alone")));
         }
     }
 
