@@ -24,6 +24,7 @@ import static io.apogeemq.remoting.code.RequestCode.GET_NODE_STATE;
 import static io.apogeemq.remoting.code.RequestCode.GET_RECENT_LOG;
 import static io.apogeemq.remoting.code.RequestCode.GET_ROUTEINFO_BY_TOPIC;
 import static io.apogeemq.remoting.code.RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_NS;
+import static io.apogeemq.remoting.code.RequestCode.GET_TOLERATED_CLIENTS;
 import static io.apogeemq.remoting.code.RequestCode.GET_TOPICS_BY_CLUSTER;
 import static io.apogeemq.remoting.code.RequestCode.GET_UNIT_TOPIC_LIST;
 import static io.apogeemq.remoting.code.RequestCode.GET_VITALS;
@@ -134,6 +135,7 @@ record NamesrvRequests(
                 .on(SHARE_ADMINISTRATORS, administrators::share, SERVER, admin)
                 .on(GET_ADMINISTRATORS, administrators::versions, SUPER_USER.reading(), admin)
                 .on(GET_ACCESS_STATE, access::state, AccessRequests.STATE, admin)
+                .on(GET_TOLERATED_CLIENTS, access::tolerated, SUPER_USER.reading(), admin)
                 .on(GET_VITALS, vitals::show, VitalsRequests.PERMISSION, admin)
                 .on(GET_RECENT_LOG, RecentLog::serve, RecentLog.PERMISSION, admin)
                 .on(WHO_AM_I, access::whoAmI, AccessRequests.WHO_AM_I)

@@ -23,6 +23,7 @@ import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
 import static io.apogeemq.remoting.code.RequestCode.GET_ADMINISTRATORS;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_ACL_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_ACL_INFO;
+import static io.apogeemq.remoting.code.RequestCode.GET_TOLERATED_CLIENTS;
 import static io.apogeemq.remoting.code.RequestCode.IMPORT_USER;
 import static io.apogeemq.remoting.code.RequestCode.ROTATE_PASSWORD;
 import static io.apogeemq.remoting.code.RequestCode.UPDATE_AND_CREATE_ACL_CONFIG;
@@ -95,6 +96,7 @@ public final class AccessFeature {
         host.serve(WHO_AM_I, access::whoAmI, AccessRequests.WHO_AM_I, IO, ANY_ROLE);
 
         Permission looking = SUPER_USER.reading();
+        host.serve(GET_TOLERATED_CLIENTS, access::tolerated, looking, ADMIN, ANY_ROLE);
         BiConsumer<Integer, RequestProcessor> serveChange = servingChanges(host, master);
         serveChange.accept(AUTH_CREATE_USER, users::create);
         serveChange.accept(AUTH_UPDATE_USER, users::update);

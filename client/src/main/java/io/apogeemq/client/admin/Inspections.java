@@ -12,6 +12,7 @@ import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
 import io.apogeemq.remoting.protocol.guard.AccessState;
 import io.apogeemq.remoting.protocol.guard.AdministratorVersions;
 import io.apogeemq.remoting.protocol.guard.Identity;
+import io.apogeemq.remoting.protocol.guard.ToleratedClients;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import io.apogeemq.remoting.protocol.inspect.GroupInspection;
@@ -156,6 +157,12 @@ public final class Inspections {
     public AccessState access(String serverAddress) {
         return calls.ask("the state of access control", serverAddress, RequestCode.GET_ACCESS_STATE)
                 .as(AccessState::fromJson);
+    }
+
+    /** Whom a broker or NameServer serves only because it stands open. */
+    public ToleratedClients tolerated(String serverAddress) {
+        return calls.ask("the tolerated clients", serverAddress, RequestCode.GET_TOLERATED_CLIENTS)
+                .as(ToleratedClients.class);
     }
 
     /** What a broker, NameServer or controller refuses, and whether it is well. RocketMQ's servers refuse this. */

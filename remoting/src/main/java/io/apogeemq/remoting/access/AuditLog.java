@@ -67,6 +67,7 @@ public final class AuditLog {
     private final Clock clock;
     private final Workers writer; // null: there is no audit log
     private final RecentRefusals recent;
+    private volatile Tolerated tolerated;
     private final LogThrottle warnings;
     private final LongAdder refusals = new LongAdder();
     private final AtomicLong repeats = new AtomicLong(); // since the last line of a refusal
@@ -77,6 +78,7 @@ public final class AuditLog {
         this.clock = clock;
         this.writer = isEnabled ? thread.apply(MAX_QUEUED) : null;
         this.recent = new RecentRefusals(clock);
+        this.tolerated = new Tolerated(clock);
         this.warnings = new LogThrottle(WARNING_INTERVAL, clock);
     }
 
@@ -108,7 +110,7 @@ public final class AuditLog {
             // Any user can make changes fail, as often as it likes.
             long key =
                     key(sender.name(), sender.address(), code, details.hashCode() + responseCode);
-            if (responseCode != ResponseCode.SUCCESS && !hasRoomFor(key)) {
+            if (responseCode != ResponseCode.SUCCESS && !takeLine(recent.isNew(key))) {
                 return;
             }
             Map<String, String> texts = new TreeMap<>();
@@ -152,7 +154,11 @@ public final class AuditLog {
     void refused(boolean isReal, String user, IpAddress from, String request, String why) {
         refusals.increment();
         long key = key(user, from, request.hashCode(), why.hashCode() + (isReal ? 1 : 0));
-        if (!hasRoomFor(key)) {
+        boolean isNew = recent.isNew(key);
+        if (isNew && !isReal) {
+            tolerated.note(user, from, cut(request + ": " + why));
+        }
+        if (!takeLine(isNew)) {
             return;
         }
         long unlogged = repeats.getAndSet(0);
@@ -175,8 +181,16 @@ public final class AuditLog {
         }
     }
 
-    private boolean hasRoomFor(long key) {
-        boolean hasRoom = recent.isNew(key) && recent.takeLine();
+    void succeed(AuditLog earlier) {
+        tolerated = earlier.tolerated;
+    }
+
+    Tolerated tolerated() {
+        return tolerated;
+    }
+
+    private boolean takeLine(boolean isNew) {
+        boolean hasRoom = isNew && recent.takeLine();
         if (!hasRoom) {
             repeats.incrementAndGet();
         }

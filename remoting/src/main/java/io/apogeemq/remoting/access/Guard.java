@@ -19,6 +19,7 @@ import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.guard.AccessMode;
 import io.apogeemq.remoting.protocol.guard.AccessState;
 import io.apogeemq.remoting.protocol.guard.Identity;
+import io.apogeemq.remoting.protocol.guard.ToleratedClients;
 import io.apogeemq.remoting.tls.TlsMode;
 import io.apogeemq.remoting.tls.TlsServer;
 import java.net.InetAddress;
@@ -137,6 +138,7 @@ public final class Guard implements AutoCloseable {
 
     /** Call before this guard is used. It takes over the {@link Rights} of connected clients, and the sources of users. */
     public void succeed(Guard earlier) {
+        audit.succeed(earlier.audit);
         rules = earlier.rules;
         mayLackUsers = earlier.mayLackUsers;
         parents = earlier.parents;
@@ -426,6 +428,14 @@ public final class Guard implements AutoCloseable {
                 tls.filter(it -> it.mode() == TlsMode.ENFORCING).isPresent(),
                 tls.flatMap(TlsServer::certificateExpiry).map(Instant::toEpochMilli).orElse(0L),
                 config.summary(isLogOnly()));
+    }
+
+    /** Whom the server would refuse if it were closed. */
+    public ToleratedClients tolerated() {
+        return new ToleratedClients(
+                audit.tolerated().all(),
+                tls.map(TlsServer::plaintextPeers).orElse(List.of()),
+                audit.tolerated().ageMillis());
     }
 
     /** As whom the sender of an admitted request is known. */

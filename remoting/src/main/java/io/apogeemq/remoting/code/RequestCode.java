@@ -856,6 +856,9 @@ public final class RequestCode {
      */
     public static final int GET_AUTHORITIES = 30_136;
 
+    /** Admin tool to a broker or NameServer: the clients that it would refuse if it were closed. */
+    public static final int GET_TOLERATED_CLIENTS = 30_137;
+
     /**
      * Admin tool to broker: messages by key, also those that wait, and in all topics.
      *

@@ -35,6 +35,11 @@ public final class AccessRequests {
         reply.succeedWith(guard.state(bindAddress));
     }
 
+    /** Handles GET_TOLERATED_CLIENTS. */
+    public void tolerated(RemotingCommand request, Reply reply) {
+        reply.succeedWith(guard.tolerated());
+    }
+
     /** Handles WHO_AM_I. */
     public void whoAmI(RemotingCommand request, Reply reply) {
         var peer = reply.connection().remoteAddress().getAddress();

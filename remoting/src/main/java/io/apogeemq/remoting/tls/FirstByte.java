@@ -48,6 +48,9 @@ final class FirstByte extends ChannelDuplexHandler {
             refuse(ctx, bytes, "it is plaintext, and tls.server.mode is enforcing");
             askForTls(ctx);
         } else {
+            if (protocol != Protocol.HTTP) {
+                server.notePlaintext(ctx.channel());
+            }
             leave(ctx);
             ctx.fireChannelRead(bytes);
         }

@@ -7,10 +7,15 @@ import io.apogeemq.remoting.balancer.Balancers;
 import io.apogeemq.remoting.tls.ServerTls.ClientCertificate;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
@@ -56,6 +61,8 @@ public final class TlsServer implements AutoCloseable {
     private final OwnCertificate ownCertificate;
     private final Duration handshakeTimeout;
     private final OpenHandshakes handshakes;
+    private final Map<InetAddress, Integer> plaintext = new ConcurrentHashMap<>(); // connections
+
     private final BoundedExecutor workers;
     private final LogThrottle failures = new LogThrottle(LOG_INTERVAL, Clock.SYSTEM);
     private volatile BiConsumer<SocketAddress, String> onRefusal = (peer, reason) -> {};
@@ -99,6 +106,24 @@ public final class TlsServer implements AutoCloseable {
 
     public OwnCertificate ownCertificate() {
         return ownCertificate;
+    }
+
+    /** The IP addresses that have a connection without TLS. */
+    public List<String> plaintextPeers() {
+        return plaintext.keySet().stream().map(InetAddress::getHostAddress).sorted().toList();
+    }
+
+    /** Counts it until it closes. */
+    void notePlaintext(Channel channel) {
+        if (channel.remoteAddress() instanceof InetSocketAddress peer) {
+            plaintext.merge(peer.getAddress(), 1, Integer::sum);
+            channel.closeFuture()
+                    .addListener(
+                            closed ->
+                                    plaintext.computeIfPresent(
+                                            peer.getAddress(),
+                                            (any, count) -> count > 1 ? count - 1 : null));
+        }
     }
 
     public TlsMode mode() {
