@@ -8,6 +8,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.BrokerConsumeStats;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
@@ -25,6 +26,7 @@ import io.apogeemq.remoting.protocol.group.GroupHeader;
 import io.apogeemq.remoting.protocol.group.ProducerConnection;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
+import io.apogeemq.remoting.protocol.pop.RequestModes;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.util.HashSet;
@@ -149,6 +151,19 @@ public final class Groups {
                 brokerAddress,
                 RequestCode.SET_MESSAGE_REQUEST_MODE,
                 mode.toJson());
+    }
+
+    /** The modes that were set on one broker. RocketMQ 4 has none. */
+    public List<RequestMode> consumeModes(String brokerAddress) {
+        return AdminCalls.unless(
+                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                        () ->
+                                calls.ask(
+                                        "the consume modes",
+                                        brokerAddress,
+                                        RequestCode.GET_ALL_MESSAGE_REQUEST_MODE))
+                .map(answer -> RequestModes.read(WireJson.object(answer.body())).all())
+                .orElse(List.of());
     }
 
     /** The brokers of a group. */

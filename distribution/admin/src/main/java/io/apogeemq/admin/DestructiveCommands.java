@@ -23,12 +23,20 @@ final class DestructiveCommands {
 
     private static final Map<String, List<String>> WITH_OPTION =
             Map.of(
-                    "updateTopic", List.of("attributes", "dropUnconsumed"),
-                    "updateSubGroup", List.of("attributes", "retryQueueNums"),
-                    "backup", List.of("keep"),
-                    "copyJobs", List.of("forget", "release"),
-                    "topicExpand", List.of("ignoreGroup", "force"),
-                    "foundCluster", List.of("force", "restored", "longest", "without"));
+                    "updateTopic",
+                    List.of("attributes", "dropUnconsumed"),
+                    "updateSubGroup",
+                    List.of("attributes", "retryQueueNums"),
+                    "backup",
+                    List.of("keep"),
+                    "copyJobs",
+                    List.of("forget", "release"),
+                    "topicExpand",
+                    List.of("ignoreGroup", "force"),
+                    "topicSwitch",
+                    List.of("ignoreGroup", "force"),
+                    "foundCluster",
+                    List.of("force", "restored", "longest", "without"));
 
     private DestructiveCommands() {}
 

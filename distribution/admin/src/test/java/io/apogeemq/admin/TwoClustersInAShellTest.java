@@ -51,7 +51,7 @@ class TwoClustersInAShellTest {
                     topicList topicRoute topicStatus liteTopicList liteTopicStatus topicClusterList
                     consumerProgress explainConsumer consumerConnection consumerStatus producerConnection
                     producer getConsumerConfig brokerConsumeStats checkNodes clusterList doctor brokerStatus
-                    haStatus standbyStatus getBrokerEpoch migrateCheck statsAll getBrokerConfig
+                    haStatus standbyStatus getBrokerEpoch migrateCheck topicSwitch switchCheck closeCheck statsAll getBrokerConfig
                     archiveStatus getNamesrvConfig getSyncStateSet getControllerMetaData getControllerConfig
                     getUser listUser getAcl listAcl explainAccess exportConfigs quotaList consumeMessage
                     printMsg printMsgByQueue queryMsgByKey queryMsgByOffset queryMsgTraceById queryCq

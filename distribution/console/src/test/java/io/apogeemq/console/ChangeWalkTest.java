@@ -103,7 +103,7 @@ class ChangeWalkTest {
             standbyRejoin wipeWritePerm addWritePerm updateNamesrvConfig updateKvConfig
             deleteKvConfig electMaster cleanBrokerMetadata addController removeController
             updateControllerConfig migrate archiveAdopt archiveRemove archiveForget archiveRelease
-            copyUser copyAcl copyJobs topicMove brokerDrain sendMessage timerRecall produce
+            copyUser copyAcl copyJobs topicMove topicSwitch brokerDrain sendMessage timerRecall produce
             resumeCheckHalfMessage queryMsgById queryMsgByUniqueKey addNode removeNode spreadZones
             """;
 
@@ -115,7 +115,7 @@ class ChangeWalkTest {
             topicList topicRoute topicStatus liteTopicList liteTopicStatus topicClusterList
             consumerProgress explainConsumer consumerConnection consumerStatus producerConnection
             producer getConsumerConfig brokerConsumeStats checkNodes clusterList doctor brokerStatus
-            haStatus standbyStatus getBrokerEpoch migrateCheck statsAll getBrokerConfig
+            haStatus standbyStatus getBrokerEpoch migrateCheck switchCheck closeCheck statsAll getBrokerConfig
             archiveStatus getNamesrvConfig getSyncStateSet getControllerMetaData getControllerConfig
             getUser listUser getAcl listAcl explainAccess exportConfigs quotaList consumeMessage
             printMsg printMsgByQueue queryMsgByKey queryMsgByOffset queryMsgTraceById queryCq

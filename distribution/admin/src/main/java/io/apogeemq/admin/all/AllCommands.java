@@ -48,6 +48,7 @@ import io.apogeemq.admin.group.UpdateSubGroup;
 import io.apogeemq.admin.growth.BrokerDrain;
 import io.apogeemq.admin.growth.TopicExpand;
 import io.apogeemq.admin.growth.TopicMove;
+import io.apogeemq.admin.growth.TopicSwitch;
 import io.apogeemq.admin.message.ConsumeMessage;
 import io.apogeemq.admin.message.DismissDeadLetters;
 import io.apogeemq.admin.message.ListDeadLetters;
@@ -70,8 +71,10 @@ import io.apogeemq.admin.metadata.ExportConfigs;
 import io.apogeemq.admin.metadata.ExportMetadata;
 import io.apogeemq.admin.metadata.ImportMetadata;
 import io.apogeemq.admin.metadata.UpdateLists;
+import io.apogeemq.admin.migrate.CloseCheck;
 import io.apogeemq.admin.migrate.Migrate;
 import io.apogeemq.admin.migrate.MigrateCheck;
+import io.apogeemq.admin.migrate.SwitchCheck;
 import io.apogeemq.admin.pipe.ConsumeCommand;
 import io.apogeemq.admin.pipe.ProduceCommand;
 import io.apogeemq.admin.salvage.SalvageCommand;
@@ -164,6 +167,9 @@ public final class AllCommands implements CommandList {
                 ServerSettings.updateControllers(),
                 MigrateCheck.command(),
                 Migrate.command(),
+                TopicSwitch.command(),
+                SwitchCheck.command(),
+                CloseCheck.command(),
                 StatsAll.command(),
                 BrokerStatus.ofSettings(),
                 UpdateBrokerConfig.command(),

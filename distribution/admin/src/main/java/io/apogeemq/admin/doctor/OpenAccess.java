@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Servers on a network whose access control keeps nobody out, or does not do what its files say. */
-final class OpenAccess implements Check {
+public final class OpenAccess implements Check {
     private static final Pattern LOOPBACK =
             Pattern.compile("(localhost|\\[?(::1|(0:){7}1)]?|127(\\.\\d+){3})(:\\d+)?");
 
@@ -41,7 +41,7 @@ final class OpenAccess implements Check {
     }
 
     /** Whether, without access control, changes are taken from any address. */
-    static boolean takesChangesFromAll(AccessState state) {
+    public static boolean takesChangesFromAll(AccessState state) {
         return state.adminAddresses().isEmpty() || hasAll(state.adminAddresses());
     }
 

@@ -1,0 +1,131 @@
+package io.apogeemq.admin.growth;
+
+import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.admin.Context;
+import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.doctor.ClusterSurvey;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.admin.Inspections;
+import io.apogeemq.node.ClusterPlan;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Nodes, and Apache's brokers that register with them. Only those that the context names are asked anything.
+ *
+ * @param nodeSets the names of the nodes' replica sets, sorted
+ * @param brokers all that are registered
+ * @param oldMasters those of them that the context names
+ * @param problems why some broker can't take part, each with its remedy
+ */
+public record MixedCluster(
+        List<String> nodeSets,
+        List<BrokerNode> brokers,
+        List<BrokerNode> oldMasters,
+        List<String> problems) {
+
+    /** @throws CommandFailed if the NameServers are not those of nodes */
+    public static MixedCluster of(Invocation call) {
+        AdminClient admin = call.admin();
+        List<BrokerNode> brokers = admin.cluster().brokers();
+        List<String> sets =
+                new ClusterSurvey(admin, call.fanout())
+                                .layout(brokers)
+                                .orElseThrow(
+                                        () ->
+                                                new CommandFailed(
+                                                        "the NameServers are not those of nodes; add --context with the administrator's folder from initCluster"))
+                                .sets()
+                                .stream()
+                                .map(ClusterPlan.ReplicaSet::brokerName)
+                                .sorted()
+                                .toList();
+        List<String> named = call.context().map(Context::oldBrokers).orElse(List.of());
+        var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
+        var registries =
+                call.fanout()
+                        .each(
+                                admin.nameServers().addresses(),
+                                it -> Asked.of(it, () -> inspections.brokersAt(it)));
+        List<String> problems = new ArrayList<>();
+        for (String address : named) {
+            registries.stream()
+                    .filter(
+                            it ->
+                                    it.answer()
+                                            .filter(
+                                                    all ->
+                                                            all.stream()
+                                                                    .noneMatch(
+                                                                            one ->
+                                                                                    one.address()
+                                                                                            .equals(
+                                                                                                    address)))
+                                            .isPresent())
+                    .findFirst()
+                    .ifPresent(
+                            lacking ->
+                                    problems.add(
+                                            whyMissing(admin, address, lacking.server(), sets)));
+        }
+        List<BrokerNode> others =
+                brokers.stream()
+                        .filter(it -> it.isMaster() && !sets.contains(it.brokerName()))
+                        .toList();
+        for (BrokerNode other : others) {
+            if (brokers.stream()
+                    .anyMatch(
+                            it ->
+                                    sets.contains(it.brokerName())
+                                            && it.cluster().equals(other.cluster()))) {
+                problems.add(
+                        "broker '%s' is in cluster '%s', as the nodes are, so their topics and passwords would go to it too; create the nodes anew with 'initCluster --clusterName NAME'"
+                                .formatted(other.brokerName(), other.cluster()));
+            } else if (!named.contains(other.address())) {
+                problems.add(
+                        "broker '%s' has registered as %s, which is not in the context; if it is yours, add that to %s there"
+                                .formatted(
+                                        other.brokerName(), other.address(), Context.OLD_BROKERS));
+            }
+        }
+        return new MixedCluster(
+                sets,
+                brokers,
+                others.stream().filter(it -> named.contains(it.address())).toList(),
+                problems);
+    }
+
+    private static String whyMissing(
+            AdminClient admin, String address, String nameServer, List<String> sets) {
+        Asked<Map<String, String>> settings =
+                Asked.of(address, () -> admin.cluster().brokerConfig(address));
+        String name = settings.answer().map(it -> it.get("brokerName")).orElse(null);
+        if (name == null) {
+            return "the old broker %s can't be asked (%s); start it, or remove it from %s in the context if it is gone for good"
+                    .formatted(address, settings.problem(), Context.OLD_BROKERS);
+        }
+        if (sets.contains(name)) {
+            return "the old broker %s is named '%s', as a replica set of the nodes is; create the nodes anew with 'initCluster --clusterName NAME --replicaSetPrefix PREFIX'"
+                    .formatted(address, name);
+        }
+        return "broker '%s' has not registered as %s with %s; give it that NameServer, which takes up to three minutes, and put its IP address into the nodes' adminAddresses"
+                .formatted(name, address, nameServer);
+    }
+
+    /** The masters and slaves of the nodes. */
+    public List<BrokerNode> nodeBrokers() {
+        return brokers.stream().filter(it -> nodeSets.contains(it.brokerName())).toList();
+    }
+
+    /** The addresses of those, and of the NameServers. */
+    public List<String> nodeServers(AdminClient admin) {
+        return Stream.concat(
+                        nodeBrokers().stream().map(BrokerNode::address),
+                        admin.nameServers().addresses().stream())
+                .toList();
+    }
+}
