@@ -2,6 +2,7 @@ package io.apogeemq.admin;
 
 import static io.apogeemq.admin.PipedCommand.awaitStored;
 import static io.apogeemq.admin.PipedCommand.numbers;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.json.JsonObject;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -248,6 +251,37 @@ class ConsumeCommandTest {
                 cluster.done("topicList --long")
                         .replaceAll(" +", " ")
                         .contains(topic + " - 4 120 "));
+    }
+
+    @Test
+    void aFileComesBackExactlyUnlessItWouldReachATerminal() {
+        create("files");
+        byte[] file = new byte[300_000];
+        new Random(1).nextBytes(file);
+        PipedCommand.start(
+                        cluster,
+                        new ByteArrayInputStream(file),
+                        "produce -t files --input whole --key 1 --key 4711")
+                .end()
+                .assertSucceeded();
+        produce("other", "files --key 47").assertSucceeded();
+        PipedCommand.awaitStored(cluster, "files", 2);
+        String line = "consume -t files --key 4711 --raw -n " + cluster.nameServer();
+        var out = new ByteArrayOutputStream();
+
+        new PipedCommand(Map.of(), InputStream.nullInputStream(), out, line)
+                .end()
+                .assertSucceeded();
+        var refused =
+                new PipedCommand(
+                                Map.of("MQADMIN_TO_TERMINAL", "true"),
+                                InputStream.nullInputStream(),
+                                out,
+                                line)
+                        .end();
+
+        assertEquals(2, refused.exitCode());
+        assertArrayEquals(file, out.toByteArray());
     }
 
     @Test

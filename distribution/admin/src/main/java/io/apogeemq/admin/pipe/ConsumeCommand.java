@@ -35,7 +35,14 @@ public final class ConsumeCommand {
                                 OptionTexts.value(
                                         "sql",
                                         "only messages whose properties fulfil this condition")))
-                .flag(null, "bodies", "print only the bodies")
+                .value("k", "key", "only messages with this key")
+                .with(
+                        OptionTexts.atMostOneOf(
+                                OptionTexts.flag(null, "bodies", "print only the bodies"),
+                                OptionTexts.flag(
+                                        null,
+                                        "raw",
+                                        "write only the bodies' exact bytes, with nothing between them; not to a terminal")))
                 .examples(
                         "-t orders --last 10 --follow",
                         "-t orders --tag paid --bodies",

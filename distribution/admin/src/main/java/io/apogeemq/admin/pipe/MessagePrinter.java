@@ -12,6 +12,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.logging.ControlCharacters;
 import io.apogeemq.remoting.json.WireJson;
 import java.io.BufferedOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -25,7 +26,7 @@ import java.util.StringJoiner;
 
 /**
  * Writes one line for each message, until there are enough or the pipe is closed. It escapes control codes for a pipe too, since
- * that may end in a terminal.
+ * that may end in a terminal, unless the user asks for raw bytes.
  */
 final class MessagePrinter {
     private static final int SHOWN_BYTES = 1000;
@@ -39,6 +40,7 @@ final class MessagePrinter {
     private final Invocation call;
     private final OutputStream out;
     private final boolean isBodyAlone;
+    private final boolean isRaw;
     private long wanted;
     private boolean isClosed;
 
@@ -47,9 +49,23 @@ final class MessagePrinter {
         this.out = new BufferedOutputStream(call.streams().out(), 64 * 1024);
         this.isBodyAlone = call.arguments().has("bodies");
         this.wanted = call.arguments().longOr("count", Long.MAX_VALUE, 1, Long.MAX_VALUE);
-        if (isBodyAlone && call.isJson()) {
-            throw new UsageProblem("only one of --bodies and --output json can be given");
+        this.isRaw = call.arguments().has("raw");
+        if ((isBodyAlone || isRaw) && call.isJson()) {
+            throw new UsageProblem(
+                    "only one of --"
+                            + (isRaw ? "raw" : "bodies")
+                            + " and --output json can be given");
         }
+        if (isRaw && isForTerminal(call)) {
+            throw new UsageProblem(
+                    "--raw writes control codes as they are; send it to a file or a pipe, or use --bodies");
+        }
+    }
+
+    /** Java can't tell that of the output alone, so the script for Unix does. */
+    private static boolean isForTerminal(Invocation call) {
+        return call.environment().containsKey("MQADMIN_TO_TERMINAL")
+                || (File.separatorChar == '\\' && System.console() != null);
     }
 
     boolean wantsMore() {
@@ -62,7 +78,9 @@ final class MessagePrinter {
             return;
         }
         try {
-            if (isBodyAlone) {
+            if (isRaw) {
+                out.write(body.get());
+            } else if (isBodyAlone) {
                 writeText(body.get(), body.get().length);
             } else if (call.isJson()) {
                 out.write(
@@ -71,7 +89,9 @@ final class MessagePrinter {
             } else {
                 writeShortLine(brokerName, message, body.get());
             }
-            out.write('\n');
+            if (!isRaw) {
+                out.write('\n');
+            }
             wanted--;
         } catch (IOException e) {
             closeAfter(e);

@@ -16,6 +16,7 @@ record MessageSelection(
         String topic,
         TagExpression tags,
         Optional<String> sql,
+        Optional<String> key,
         long sinceMillis,
         long untilMillis,
         OptionalLong last,
@@ -35,6 +36,7 @@ record MessageSelection(
                         ? TagExpression.parse(arguments.require("tag"))
                         : TagExpression.ALL,
                 arguments.text("sql").map(any -> arguments.require("sql")),
+                arguments.text("key").map(any -> arguments.require("key")),
                 beginsAtEnd ? 0 : since,
                 isEnd(arguments, "until") ? Long.MAX_VALUE : until,
                 beginsAtEnd || arguments.has("last")
@@ -69,6 +71,7 @@ record MessageSelection(
     boolean includes(MessageExt message) {
         return message.storeTimestamp() >= sinceMillis
                 && message.storeTimestamp() <= untilMillis
+                && key.map(message.keys()::contains).orElse(true)
                 && (tags.matchesAll() || tags.matchesTag(message.tags().orElse("")));
     }
 }
