@@ -320,8 +320,10 @@ class ChangeWalkTest {
                         "produce --key",
                         "produce --property",
                         "renewCertificates --sharedName",
+                        "switchCheck --ignoreGroup",
                         "topicExpand --brokerName",
-                        "topicExpand --ignoreGroup"),
+                        "topicExpand --ignoreGroup",
+                        "topicSwitch --ignoreGroup"),
                 repeatable,
                 "each of these must read all its values");
     }
