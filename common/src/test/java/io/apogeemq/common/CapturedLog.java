@@ -9,10 +9,15 @@ import org.slf4j.LoggerFactory;
 
 /** Captures the log of our classes during a test. */
 public final class CapturedLog implements AutoCloseable {
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.apogeemq");
+    private final Logger logger;
     private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
 
     public CapturedLog() {
+        this("io.apogeemq");
+    }
+
+    public CapturedLog(String loggerName) {
+        logger = (Logger) LoggerFactory.getLogger(loggerName);
         appender.start();
         logger.addAppender(appender);
     }

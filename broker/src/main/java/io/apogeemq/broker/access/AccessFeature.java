@@ -23,6 +23,7 @@ import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
 import static io.apogeemq.remoting.code.RequestCode.GET_ADMINISTRATORS;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_ACL_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_ACL_INFO;
+import static io.apogeemq.remoting.code.RequestCode.GET_OLD_PASSWORD_CLIENTS;
 import static io.apogeemq.remoting.code.RequestCode.GET_TOLERATED_CLIENTS;
 import static io.apogeemq.remoting.code.RequestCode.IMPORT_USER;
 import static io.apogeemq.remoting.code.RequestCode.ROTATE_PASSWORD;
@@ -38,6 +39,7 @@ import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.guard.AdministratorVersions;
+import io.apogeemq.remoting.protocol.user.UserRequestHeader;
 import io.apogeemq.remoting.server.AccessRequests;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -86,7 +88,7 @@ public final class AccessFeature {
         cluster = host.identity().clusterName();
         administrators = new Administrators(outside, host.clock());
         var changes = new UserChanges(directory, outside, administrators, state);
-        var users = new UserAdmin(directory, outside, changes);
+        var users = new UserAdmin(directory, outside, changes, new PasswordRule(host.live()));
         var acls = new AclAdmin(directory, changes);
         var accounts = new AccountAdmin(directory, outside.files(), host.identity(), host.clock());
         var explainer =
@@ -105,6 +107,18 @@ public final class AccessFeature {
         serveChange.accept(AUTH_UPDATE_ACL, acls::put);
         serveChange.accept(AUTH_DELETE_ACL, acls::delete);
         host.serve(ROTATE_PASSWORD, users::rotate, SUPER_USER, ADMIN, MASTER);
+        host.serve(
+                GET_OLD_PASSWORD_CLIENTS,
+                (request, reply) ->
+                        reply.succeedWith(
+                                host.guard()
+                                        .oldPasswordClients(
+                                                request.fields()
+                                                        .as(UserRequestHeader.class)
+                                                        .username())),
+                looking,
+                ADMIN,
+                ANY_ROLE);
         host.serve(AUTH_GET_USER, users::get, looking, ADMIN, ANY_ROLE);
         host.serve(AUTH_LIST_USER, users::list, looking, ADMIN, ANY_ROLE);
         host.serve(GET_ADMINISTRATORS, this::versions, looking, ADMIN, ANY_ROLE);

@@ -26,8 +26,14 @@ final class UserAdmin {
     private final UserDirectory directory;
     private final UserSources outside;
     private final UserChanges changes;
+    private final PasswordRule passwords;
 
-    UserAdmin(UserDirectory directory, UserSources outside, UserChanges changes) {
+    UserAdmin(
+            UserDirectory directory,
+            UserSources outside,
+            UserChanges changes,
+            PasswordRule passwords) {
+        this.passwords = passwords;
         this.directory = directory;
         this.outside = outside;
         this.changes = changes;
@@ -66,7 +72,8 @@ final class UserAdmin {
                                         + name
                                         + "' exists already: change it with 'mqadmin updateUser'");
                     }
-                    return Change.to(user);
+                    return Change.to(user)
+                            .warning(passwords.check(request, view, name, wanted.password()));
                 });
     }
 
@@ -90,15 +97,23 @@ final class UserAdmin {
                 view -> {
                     StoredUser old = changes.existing(view, name);
                     return Change.to(
-                            new StoredUser(
-                                    name,
-                                    hasPassword(wanted) && !hasOnly(view, name, wanted.password())
-                                            ? changes.seal(
-                                                    name, List.of(Secret.of(wanted.password())))
-                                            : old.sealed(),
-                                    typeOr(wanted, old.type()),
-                                    isEnabledOr(wanted, old.isEnabled()),
-                                    old.rules()));
+                                    new StoredUser(
+                                            name,
+                                            hasPassword(wanted)
+                                                            && !hasOnly(
+                                                                    view, name, wanted.password())
+                                                    ? changes.seal(
+                                                            name,
+                                                            List.of(Secret.of(wanted.password())))
+                                                    : old.sealed(),
+                                            typeOr(wanted, old.type()),
+                                            isEnabledOr(wanted, old.isEnabled()),
+                                            old.rules()))
+                            .warning(
+                                    hasPassword(wanted)
+                                            ? passwords.check(
+                                                    request, view, name, wanted.password())
+                                            : "");
                 });
     }
 
@@ -117,7 +132,8 @@ final class UserAdmin {
                                         + "' had only one password; if this broker has missed the rotation, that is the old one");
                     }
                     List<Secret> secrets = rotated(user, wanted.password());
-                    return Change.to(old.withSealed(changes.seal(name, secrets)));
+                    return Change.to(old.withSealed(changes.seal(name, secrets)))
+                            .warning(passwords.check(request, view, name, secrets.get(0).reveal()));
                 });
     }
 

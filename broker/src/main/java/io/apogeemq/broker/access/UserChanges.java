@@ -42,6 +42,10 @@ final class UserChanges {
             return new Change(List.of(UserTable.entry(user)), "");
         }
 
+        Change warning(String text) {
+            return new Change(entries, text);
+        }
+
         static Change none(String warning) {
             return new Change(List.of(), warning);
         }

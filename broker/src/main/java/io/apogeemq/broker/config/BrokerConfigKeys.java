@@ -431,7 +431,7 @@ public final class BrokerConfigKeys {
                         .add(IndexKeys.all())
                         .section("Access control")
                         .add(AccessKeys.shared())
-                        .add(AccessKeys.ACL_ENABLE)
+                        .add(AccessKeys.ACL_ENABLE, AccessKeys.MIN_PASSWORD_LENGTH)
                         .add(UserKeys.all())
                         .section("Metrics")
                         .add(MetricsKeys.all())

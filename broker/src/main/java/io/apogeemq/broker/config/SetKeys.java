@@ -28,7 +28,7 @@ public final class SetKeys {
                             priorityOrderAsc popFromRetryProbabilityForPriority
                             maxPopLeasesPerGroup maxPopLeases maxPopLookAhead
                             maxLmqConsumeQueueNum maxLiteSubscriptionCount liteSubscriptionCheckTimeoutMills
-                            minLiteTTl liteTtlCheckInterval
+                            minLiteTTl liteTtlCheckInterval minPasswordLength
                             """
                                     .strip()
                                     .split("\\s+", -1))

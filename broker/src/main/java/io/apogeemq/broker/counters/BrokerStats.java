@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -362,6 +363,21 @@ public final class BrokerStats {
     public double sendRate(String topic) {
         Inflow inflow = intoTopics.get(topic);
         return inflow == null ? 0 : perSecond(inflow);
+    }
+
+    /** The same in bytes of the log. */
+    public double sendByteRate(String topic) {
+        Inflow inflow = intoTopics.get(topic);
+        return inflow == null ? 0 : inflow.inMinute(History.BYTES, clock.millis()).perSecond();
+    }
+
+    /** The bytes in the log for each message that a topic has got since the start; empty without any. */
+    public OptionalDouble meanBytes(String topic) {
+        Inflow inflow = intoTopics.get(topic);
+        long messages = inflow == null ? 0 : inflow.messages();
+        return messages == 0
+                ? OptionalDouble.empty()
+                : OptionalDouble.of((double) inflow.bytes() / messages);
     }
 
     private double perSecond(Traffic traffic) {

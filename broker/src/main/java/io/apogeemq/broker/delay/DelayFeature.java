@@ -62,7 +62,7 @@ public final class DelayFeature {
         RequestProcessor progress =
                 admin.isPresent() ? admin.get()::progress : copiedProgress()::show;
         host.serve(RECALL_MESSAGE, recall, Permission.topic(PUB), IO, MASTER);
-        host.serve(LIST_TIMERS, admin.map(it -> it::list), Permission.topic(GET), ADMIN, MASTER);
+        host.serve(LIST_TIMERS, admin.map(it -> it::list), TimerAdmin.PERMISSION, ADMIN, MASTER);
         host.serve(
                 GET_TIMER_CHECK_POINT,
                 progress,

@@ -1,7 +1,9 @@
 package io.apogeemq.broker.delay;
 
 import io.apogeemq.broker.redelivery.SourceRecord;
+import io.apogeemq.common.access.Action;
 import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -27,6 +29,16 @@ import java.util.stream.LongStream;
  * where they are, a limited number at a time.
  */
 public final class TimerAdmin {
+    static final Permission PERMISSION =
+            Permission.using(
+                    "Sub or Get on the topic; without a topic, any user",
+                    (request, rights) -> {
+                        String topic = request.fields().stringOr("topic", "");
+                        if (!topic.isEmpty()) {
+                            rights.requireTopic(topic, List.of(Action.SUB, Action.GET));
+                        }
+                    });
+
     private static final int MOST_PER_ANSWER = 1000;
     private static final int MOST_READ = 10_000;
 

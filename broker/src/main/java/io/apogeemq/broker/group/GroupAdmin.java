@@ -11,6 +11,7 @@ import io.apogeemq.common.group.LiteAttributes;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.Quota;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -268,7 +269,15 @@ final class GroupAdmin {
     /** Handles GET_ALL_SUBSCRIPTIONGROUP_CONFIG (201), optionally paged. */
     void showAll(RemotingCommand request, Reply reply) {
         var header = request.fields().as(GetAllSubscriptionGroupRequestHeader.class);
-        SubscriptionGroupTable table = groups.table();
+        SubscriptionGroupTable whole = groups.table();
+        Sight sight = reply.rights().sightIn(request);
+        SubscriptionGroupTable table =
+                sight.isWhole()
+                        ? whole
+                        : new SubscriptionGroupTable(
+                                whole.dataVersion(),
+                                Sight.part(whole.groups(), sight.groups()),
+                                Sight.part(whole.forbiddenTable(), sight.groups()));
         int total = table.groups().size();
         SubscriptionGroupTable page =
                 header.maxGroupNum() <= 0

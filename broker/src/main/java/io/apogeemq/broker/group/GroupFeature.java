@@ -206,7 +206,7 @@ public final class GroupFeature {
         host.serve(
                 GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
                 admin::showAll,
-                Permission.listing(GROUP).orServer(),
+                Permission.listing(GROUP).orVisiblePart().orServer(),
                 ADMIN,
                 ANY_ROLE);
     }

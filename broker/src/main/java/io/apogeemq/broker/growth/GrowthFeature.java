@@ -15,13 +15,37 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
+import io.apogeemq.common.access.Action;
 import io.apogeemq.remoting.access.Permission;
+import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.growth.SettingScope;
+import java.util.List;
+import java.util.Set;
 
 /** Records the steps by which topics and brokers grow and shrink. */
 public final class GrowthFeature {
     private static final Lasting<GrowthPlans> PLANS = new Lasting<>();
+
+    /** Their own requests need no more. */
+    private static final Set<String> KINDS_OF_OWNERS = Set.of("consume mode", "pause");
+
+    private static final Permission PUTTING =
+            Permission.changing(
+                    "super user; for consume modes and pauses, Update on the group",
+                    (request, rights) -> {
+                        List<Setting> all =
+                                rights.isSuperUser()
+                                        ? List.of()
+                                        : Setting.listOf(request.bodyBytes());
+                        if (all.isEmpty()
+                                || !all.stream()
+                                        .map(Setting::kind)
+                                        .allMatch(KINDS_OF_OWNERS::contains)) {
+                            rights.requireSuperUser();
+                        }
+                        all.forEach(it -> rights.requireGroup(it.group(), List.of(Action.UPDATE)));
+                    });
 
     public GrowthFeature(Core core, DelayFeature delays) {
         FeatureHost host = core.host();
@@ -42,7 +66,7 @@ public final class GrowthFeature {
         var steps = new StepProcessor(core, plans);
         var held = host.onMaster(() -> new HoldingsProcessor(core, plans, delays.waiting()));
         Permission looking = Permission.cluster(GET);
-        host.serve(GET_GROWTH_PLANS, steps::list, looking, ADMIN, ANY_ROLE);
+        host.serve(GET_GROWTH_PLANS, steps::list, Permission.WITHIN_SIGHT, ADMIN, ANY_ROLE);
         host.serve(RECORD_GROWTH_STEP, steps::record, Permission.SUPER_USER, ADMIN, MASTER);
         host.serve(
                 GET_PENDING_WORK,
@@ -56,19 +80,20 @@ public final class GrowthFeature {
                 looking,
                 ADMIN,
                 MASTER);
-        host.serve(
-                PUT_SETTINGS,
-                held.map(it -> it::putSettings),
-                Permission.SUPER_USER,
-                ADMIN,
-                MASTER);
+        host.serve(PUT_SETTINGS, held.map(it -> it::putSettings), PUTTING, ADMIN, MASTER);
         host.serve(
                 GET_SETTINGS,
                 (request, reply) -> {
                     var scope = SettingScope.fromJson(request.bodyBytes());
-                    reply.succeed(null, Setting.toJson(core.state().holdings().settings(scope)));
+                    Sight sight = reply.rights().sight();
+                    reply.succeed(
+                            null,
+                            Setting.toJson(
+                                    core.state().holdings().settings(scope).stream()
+                                            .filter(it -> sight.hasEither(it.group(), it.topic()))
+                                            .toList()));
                 },
-                looking,
+                Permission.WITHIN_SIGHT,
                 ADMIN,
                 ANY_ROLE);
     }

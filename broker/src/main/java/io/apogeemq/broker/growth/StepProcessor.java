@@ -12,6 +12,7 @@ import io.apogeemq.common.group.ClientGroup;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -80,7 +81,35 @@ final class StepProcessor {
                                                 ? plans.all()
                                                 : new GrowthPlanList(
                                                         plans.find(topic).stream().toList()));
-        reply.succeed(null, found.toJson());
+        Sight sight = reply.rights().sight();
+        reply.succeedWith(
+                new GrowthPlanList(
+                        found.plans().stream()
+                                .flatMap(it -> visible(it, sight).stream())
+                                .toList()));
+    }
+
+    /** A plan for the whole broker concerns everybody. Notes can name any topic or group. */
+    private static Optional<GrowthPlan> visible(GrowthPlan plan, Sight sight) {
+        if (sight.isWhole()) {
+            return Optional.of(plan);
+        }
+        return Optional.of(plan)
+                .filter(
+                        it ->
+                                it.topic().equals(GrowthPlan.WHOLE_BROKER)
+                                        || sight.hasTopic(it.topic()))
+                .map(
+                        it ->
+                                new GrowthPlan(
+                                        it.command(),
+                                        it.topic(),
+                                        it.id(),
+                                        it.brokers(),
+                                        it.step(),
+                                        it.intake(),
+                                        Map.of(),
+                                        it.recordedMillis()));
     }
 
     void record(RemotingCommand request, Reply reply) {

@@ -8,6 +8,7 @@ import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
 import io.apogeemq.remoting.protocol.lag.GroupSummaries;
@@ -67,14 +68,17 @@ final class GroupSummaryRequests {
 
     /** Handles the request. */
     void list(RemotingCommand request, Reply reply) {
-        reply.succeedWith(page(request.fields().as(GetLagRequestHeader.class).afterGroup()));
+        reply.succeedWith(
+                page(
+                        request.fields().as(GetLagRequestHeader.class).afterGroup(),
+                        reply.rights().sight()));
     }
 
-    private GroupSummaries page(String afterGroup) {
+    private GroupSummaries page(String afterGroup, Sight sight) {
         LagCalculator.Reading reading = calculator.read(true);
         List<GroupSummary> rows = new ArrayList<>();
         int names = 0;
-        for (String group : namesAfter(afterGroup)) {
+        for (String group : namesAfter(afterGroup, sight)) {
             if (names >= NAMES_PER_PAGE || (names > 0 && reading.hasReadMuch())) {
                 return new GroupSummaries(rows, false);
             }
@@ -86,13 +90,17 @@ final class GroupSummaryRequests {
     }
 
     /** Dead letters can outlast their group. */
-    private List<String> namesAfter(String last) {
+    private List<String> namesAfter(String last, Sight sight) {
         Stream<String> withLetters =
                 topics.names()
                         .filter(it -> TopicName.isDeadLetter(it) && store.maxOffset(it, 0) > 0)
                         .flatMap(it -> GroupName.ofRetryOrDeadLetterTopic(it).stream());
         return Stream.concat(groups.configs().names().stream(), withLetters)
-                .filter(it -> it.compareTo(last) > 0 && !GroupName.isSystem(it))
+                .filter(
+                        it ->
+                                it.compareTo(last) > 0
+                                        && !GroupName.isSystem(it)
+                                        && sight.hasGroup(it))
                 .sorted()
                 .distinct()
                 .toList();

@@ -4,7 +4,6 @@ import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.common.access.Action.GET;
 import static io.apogeemq.common.access.Action.SUB;
-import static io.apogeemq.common.access.ResourceType.GROUP;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CONSUME_STATS;
 import static io.apogeemq.remoting.code.RequestCode.GET_CONSUME_STATS;
 import static io.apogeemq.remoting.code.RequestCode.GET_LAG;
@@ -77,7 +76,7 @@ public final class LagFeature {
                 .serve(
                         LIST_GROUP_SUMMARIES,
                         summaries::list,
-                        Permission.listing(GROUP),
+                        Permission.WITHIN_SIGHT,
                         ADMIN,
                         ANY_ROLE);
     }
@@ -126,8 +125,6 @@ public final class LagFeature {
                         offsets.requireProgress(rights, asked.group(), List.of(asked.topic()));
                     } else if (!asked.topic().isEmpty()) {
                         rights.requireTopic(asked.topic(), List.of(SUB, GET));
-                    } else {
-                        rights.requireListing(GROUP);
                     }
                 });
     }

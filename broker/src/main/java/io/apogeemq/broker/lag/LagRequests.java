@@ -10,6 +10,7 @@ import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.FrameDecoder;
@@ -66,16 +67,20 @@ final class LagRequests {
 
     /** Handles GET_LAG. */
     void lag(RemotingCommand request, Reply reply) {
-        reply.succeedWith(page(request.fields().as(GetLagRequestHeader.class)));
+        reply.succeedWith(
+                page(request.fields().as(GetLagRequestHeader.class), reply.rights().sight()));
     }
 
-    private LagReport page(GetLagRequestHeader asked) {
+    private LagReport page(GetLagRequestHeader asked, Sight sight) {
         SortedSet<String> groups = wantedGroups(asked);
         LagCalculator.Reading reading = calculator.read(asked.isBrief());
         List<TopicLag> rows = new ArrayList<>();
         double consumeTps = 0;
         int queues = 0;
         for (String group : groups.tailSet(asked.afterGroup())) {
+            if (!sight.hasGroup(group)) {
+                continue;
+            }
             for (TopicConfig topic : existing(wantedTopics(asked, group))) {
                 queues += Math.max(1, topic.readQueueNums());
                 if (queues > QUEUES_PER_PAGE && !rows.isEmpty()) {

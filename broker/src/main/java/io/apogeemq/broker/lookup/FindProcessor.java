@@ -64,7 +64,9 @@ final class FindProcessor {
     }
 
     private static void requireReading(String topic, Rights rights) {
-        if (!topic.isEmpty()) {
+        if (topic.isEmpty()) {
+            rights.noteRead(topic);
+        } else {
             rights.requireReading(topic);
         }
     }
@@ -86,6 +88,7 @@ final class FindProcessor {
         journal.catchUpFor(rights);
         requireReading(asked.topic(), rights);
         found.removeIf(it -> !it.isVisibleTo(rights) || copies.isOrphan(it));
+        found.stream().map(Stored::addressedTopic).distinct().forEach(rights::noteRead);
         byte[] ofLog = records(found);
         int max = Math.min(asked.maxNum(), MAX_MESSAGES);
         var older = QueryMessageProcessor.beyondLog(store, asked, max, found.size(), ofLog.length);

@@ -36,7 +36,11 @@ final class ProgressAdmin {
     /** Handles QUERY_TOPIC_CONSUME_BY_WHO (300). */
     void groupsOfTopic(RemotingCommand request, Reply reply) {
         String topic = request.fields().as(TopicHeader.class).topic();
-        reply.succeedWith(new GroupList(List.copyOf(progress.readersOf(topic))));
+        reply.succeedWith(
+                new GroupList(
+                        progress.readersOf(topic).stream()
+                                .filter(reply.rights().sightIn(request).groups())
+                                .toList()));
     }
 
     /** Handles QUERY_TOPICS_BY_CONSUMER (343). */

@@ -8,6 +8,7 @@ import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.config.SetKeys;
 import io.apogeemq.broker.config.UserKeys;
+import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigSetting;
 import io.apogeemq.remoting.access.SettingsChange;
@@ -19,6 +20,7 @@ import io.apogeemq.remoting.protocol.admin.GetBrokerConfigResponseHeader;
 import io.apogeemq.remoting.protocol.admin.PropertiesText;
 import io.apogeemq.remoting.protocol.admin.RemoveSettingRequestHeader;
 import io.apogeemq.remoting.protocol.admin.SettingRows;
+import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.tls.TlsKeys;
 import java.time.Duration;
@@ -36,6 +38,15 @@ import org.slf4j.LoggerFactory;
  * <p>Threads: the admin executor.
  */
 final class ConfigAdmin {
+    /** What any user may see, because it decides how its own topics and groups behave. */
+    private static final Set<String> OF_TOPICS_AND_GROUPS =
+            Set.of(
+                    "archiveLocation",
+                    "autoCreateSubscriptionGroup",
+                    "brokerPermission",
+                    "fileReservedTime",
+                    "useServerSideResetOffset");
+
     private static final Logger log = LoggerFactory.getLogger(ConfigAdmin.class);
 
     /** Settings that would let a remote caller choose the files that the broker writes. */
@@ -67,6 +78,12 @@ final class ConfigAdmin {
             if (setting.isRounded()) {
                 exact.put(setting.key().name(), setting.text());
             }
+        }
+        if (!reply.rights().sightIn(request).isWhole()) {
+            settings.computeIfPresent(
+                    "archiveLocation", (key, it) -> it.isEmpty() ? "" : Secret.MASK);
+            settings = OnlyVisible.part(settings, OF_TOPICS_AND_GROUPS);
+            exact.keySet().retainAll(OF_TOPICS_AND_GROUPS);
         }
         reply.succeed(
                 new GetBrokerConfigResponseHeader(

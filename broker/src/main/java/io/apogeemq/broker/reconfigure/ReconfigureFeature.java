@@ -31,7 +31,12 @@ public final class ReconfigureFeature {
         var roleChange = new RoleChange(host.live(), follower::master, roles, host.machine());
         var ofSet = new SetChanges(host, stored, core.state().confirmations(), follower::followed);
         var config = new ConfigAdmin(host.live(), roleChange, ofSet);
-        host.serve(GET_BROKER_CONFIG, config::show, Permission.cluster(GET), ADMIN, ANY_ROLE);
+        host.serve(
+                GET_BROKER_CONFIG,
+                config::show,
+                Permission.cluster(GET).orVisiblePart(),
+                ADMIN,
+                ANY_ROLE);
         host.serve(
                 UPDATE_BROKER_CONFIG, config::update, Permission.cluster(UPDATE), ADMIN, ANY_ROLE);
         host.serve(REMOVE_SETTING, config::remove, Permission.cluster(UPDATE), ADMIN, MASTER);

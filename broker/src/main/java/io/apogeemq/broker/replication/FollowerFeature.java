@@ -94,7 +94,7 @@ public final class FollowerFeature {
         host.serve(
                 GET_ALL_CONSUMER_OFFSET,
                 tables::consumerOffsets,
-                Permission.listing(GROUP).orServer(),
+                Permission.listing(GROUP).orVisiblePart().orServer(),
                 ADMIN,
                 ANY_ROLE);
         host.serve(

@@ -10,6 +10,7 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.LightQueueName;
+import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
@@ -33,6 +34,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -187,7 +189,18 @@ public final class MasterTables {
 
     /** Handles GET_ALL_CONSUMER_OFFSET. Our brokers may name the topics that they want in the body. */
     public void consumerOffsets(RemotingCommand request, Reply reply) {
-        if (request.body().isReadable()) {
+        Sight sight = reply.rights().sightIn(request);
+        if (!sight.isWhole()) {
+            ConsumerOffsetTable whole = offsets.current();
+            Predicate<String> isVisible =
+                    key -> sight.hasGroup(key.substring(key.indexOf('@') + 1));
+            answer(
+                    reply,
+                    new ConsumerOffsetTable(
+                            whole.dataVersion(),
+                            Sight.part(whole.offsetTable(), isVisible),
+                            Set.of()));
+        } else if (request.body().isReadable()) {
             answer(
                     reply,
                     committed.snapshotOf(

@@ -134,13 +134,13 @@ public final class TopicFeature {
         host.serve(
                 GET_ALL_TOPIC_CONFIG,
                 topics::all,
-                Permission.listing(TOPIC).orServer(),
+                Permission.listing(TOPIC).orVisiblePart().orServer(),
                 ADMIN,
                 ANY_ROLE);
         host.serve(
                 GET_SYSTEM_TOPIC_LIST_FROM_BROKER,
                 topics::systemTopics,
-                Permission.listing(TOPIC),
+                Permission.listing(TOPIC).orVisiblePart(),
                 ADMIN,
                 ANY_ROLE);
         host.serve(
@@ -156,8 +156,7 @@ public final class TopicFeature {
                 ADMIN,
                 ANY_ROLE);
         var summaries = new TopicSummaryRequests(configs, store, stats.counters());
-        host.serve(
-                LIST_TOPIC_SUMMARIES, summaries::list, Permission.listing(TOPIC), ADMIN, ANY_ROLE);
+        host.serve(LIST_TOPIC_SUMMARIES, summaries::list, Permission.WITHIN_SIGHT, ADMIN, ANY_ROLE);
     }
 
     /** The settings of any name under which consumers read: a topic or a light queue. */

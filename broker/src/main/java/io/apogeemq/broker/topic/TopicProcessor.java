@@ -13,6 +13,7 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicFilterType;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.common.topic.TopicPair;
+import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -341,7 +342,16 @@ public final class TopicProcessor {
 
     /** Handles GET_ALL_TOPIC_CONFIG; always returns all topics, ignoring paging. */
     public void all(RemotingCommand request, Reply reply) {
-        TopicConfigTable table = topics.table();
+        TopicConfigTable whole = topics.table();
+        Sight sight = reply.rights().sightIn(request);
+        TopicConfigTable table =
+                sight.isWhole()
+                        ? whole
+                        : new TopicConfigTable(
+                                whole.dataVersion(),
+                                Sight.part(whole.topics(), sight.topics()),
+                                whole.mappingDataVersion(),
+                                Map.of());
         reply.succeed(new GetAllTopicConfigResponseHeader(table.topics().size()), table.toJson());
     }
 

@@ -2,6 +2,7 @@ package io.apogeemq.broker.topic;
 
 import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
 import io.apogeemq.remoting.protocol.topic.TopicSummaries;
@@ -11,6 +12,7 @@ import io.apogeemq.store.MessageReads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToDoubleBiFunction;
 
 /**
  * Answers LIST_TOPIC_SUMMARIES, so that a list of thousands of topics needs no request for each.
@@ -23,36 +25,51 @@ final class TopicSummaryRequests {
     private final TopicConfigs topics;
     private final MessageReads store;
     private final BrokerStats stats;
+    private final MessageSizes sizes;
 
     TopicSummaryRequests(TopicConfigs topics, MessageReads store, BrokerStats stats) {
         this.topics = topics;
         this.store = store;
         this.stats = stats;
+        this.sizes = new MessageSizes(topics, store, stats);
     }
 
     /** Handles the request. */
     void list(RemotingCommand request, Reply reply) {
-        reply.succeedWith(page(request.fields().as(GetLagRequestHeader.class).afterTopic()));
+        reply.succeedWith(
+                page(
+                        request.fields().as(GetLagRequestHeader.class).afterTopic(),
+                        reply.rights().sight()));
     }
 
-    private TopicSummaries page(String afterTopic) {
+    private TopicSummaries page(String afterTopic, Sight sight) {
         List<TopicConfig> remaining =
                 topics.names()
-                        .filter(name -> name.compareTo(afterTopic) > 0)
+                        .filter(name -> name.compareTo(afterTopic) > 0 && sight.hasTopic(name))
                         .sorted()
                         .flatMap(name -> topics.find(name).stream())
                         .toList();
         Map<String, Integer> queueCounts = store.queueCounts();
+        ToDoubleBiFunction<String, Integer> meanBytes = sizes.forOneList();
         List<TopicSummary> rows = new ArrayList<>();
         for (TopicConfig topic :
                 remaining.subList(0, Math.min(TOPICS_PER_PAGE, remaining.size()))) {
             String name = topic.topicName();
             long messages = 0;
+            int usedQueue = 0;
             for (int queueId = queueCounts.getOrDefault(name, 0) - 1; queueId >= 0; queueId--) {
                 long first = store.minOffset(name, queueId);
-                messages += Math.max(0, store.maxOffset(name, queueId) - first);
+                long stored = Math.max(0, store.maxOffset(name, queueId) - first);
+                usedQueue = stored > 0 ? queueId : usedQueue;
+                messages += stored;
             }
-            rows.add(TopicSummary.of(topic, messages, stats.sendRate(name)));
+            long bytes =
+                    messages == 0
+                            ? 0
+                            : Math.round(messages * meanBytes.applyAsDouble(name, usedQueue));
+            rows.add(
+                    TopicSummary.of(topic, messages, stats.sendRate(name))
+                            .withBytes(bytes, stats.sendByteRate(name)));
         }
         return new TopicSummaries(rows, rows.size() == remaining.size());
     }

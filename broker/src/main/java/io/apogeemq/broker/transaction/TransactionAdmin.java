@@ -12,6 +12,7 @@ import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -46,6 +47,7 @@ public final class TransactionAdmin {
     private static final Logger log = LoggerFactory.getLogger(TransactionAdmin.class);
 
     private static final int MOST_PER_ANSWER = 1000;
+    private static final int MOST_READ = 10_000;
 
     private static final Duration READ_TIME = Duration.ofSeconds(1);
 
@@ -76,14 +78,40 @@ public final class TransactionAdmin {
         ListTransactionsRequestHeader asked =
                 request.fields().as(ListTransactionsRequestHeader.class);
         int most = Math.max(1, Math.min(asked.most(), MOST_PER_ANSWER));
+        Sight sight = reply.rights().sight();
         List<OpenTransaction> found = new ArrayList<>();
-        long next = halves.nextOpen(Math.max(0, asked.queueOffset()));
-        while (next != HalfMessages.NONE && found.size() < most) {
-            reader.read(next, half -> found.add(describe(half)));
+        long next = collect(Math.max(0, asked.queueOffset()), most, sight, found);
+        int open = halves.openCount();
+        if (!sight.isWhole()) {
+            boolean hasAll = asked.queueOffset() <= 0 && next == HalfMessages.NONE;
+            open = hasAll ? found.size() : Math.max(found.size(), countVisible(sight));
+        }
+        reply.succeedWith(new OpenTransactionList(open, found, next));
+    }
+
+    /** Among the {@value #MOST_READ} oldest. */
+    private int countVisible(Sight sight) {
+        List<OpenTransaction> found = new ArrayList<>();
+        collect(0, MOST_READ, sight, found);
+        return found.size();
+    }
+
+    /** Returns where to go on. */
+    private long collect(long from, int most, Sight sight, List<OpenTransaction> found) {
+        long next = halves.nextOpen(from);
+        for (int read = 0;
+                next != HalfMessages.NONE && found.size() < most && read < MOST_READ;
+                read++) {
+            reader.read(
+                    next,
+                    half -> {
+                        if (sight.hasTopic(half.record().addressedTopic())) {
+                            found.add(describe(half));
+                        }
+                    });
             next = halves.nextOpen(next + 1);
         }
-        OpenTransactionList list = new OpenTransactionList(halves.openCount(), found, next);
-        reply.succeedWith(list);
+        return next;
     }
 
     /** One that can't be read in time counts. */

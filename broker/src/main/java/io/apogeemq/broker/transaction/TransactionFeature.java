@@ -4,7 +4,6 @@ import static io.apogeemq.broker.feature.Roles.ANY_ROLE;
 import static io.apogeemq.broker.feature.Roles.MASTER;
 import static io.apogeemq.broker.feature.RunsOn.ADMIN;
 import static io.apogeemq.broker.feature.RunsOn.IO;
-import static io.apogeemq.common.access.Action.GET;
 import static io.apogeemq.common.access.Action.UPDATE;
 import static io.apogeemq.remoting.code.RequestCode.END_TRANSACTION;
 import static io.apogeemq.remoting.code.RequestCode.LIST_TRANSACTIONS;
@@ -53,7 +52,7 @@ public final class TransactionFeature {
         host.serve(
                 LIST_TRANSACTIONS,
                 admin.map(it -> it::list),
-                Permission.cluster(GET),
+                Permission.WITHIN_SIGHT,
                 ADMIN,
                 MASTER);
         host.serve(

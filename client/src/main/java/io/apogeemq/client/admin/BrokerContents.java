@@ -12,6 +12,7 @@ import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
 import io.apogeemq.remoting.protocol.admin.QueryConsumeQueueRequestHeader;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupList;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupTable;
+import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import io.apogeemq.remoting.protocol.lag.GetLagRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
@@ -43,10 +44,21 @@ import java.util.SortedMap;
 public final class BrokerContents {
     private final AdminCalls calls;
     private final String address;
+    private final CommandHeader ofTables;
 
     BrokerContents(AdminCalls calls, String address) {
+        this(calls, address, CommandHeader.EMPTY);
+    }
+
+    private BrokerContents(AdminCalls calls, String address, CommandHeader ofTables) {
+        this.ofTables = ofTables;
         this.calls = calls;
         this.address = address;
+    }
+
+    /** The same, but a user who may not list all topics, groups and offsets gets its own, and no refusal. */
+    public BrokerContents visible() {
+        return new BrokerContents(calls, address, OnlyVisible.HEADER);
     }
 
     /** The settings of all topics, by name. */
@@ -86,7 +98,7 @@ public final class BrokerContents {
         }
     }
 
-    /** All topics at a glance. RocketMQ's brokers tell no messages and rates here. */
+    /** All topics that the user may see, at a glance. RocketMQ's brokers tell no messages and rates here. */
     public List<TopicSummary> topicSummaries() {
         List<TopicSummary> all = new ArrayList<>();
         try {
@@ -228,7 +240,7 @@ public final class BrokerContents {
     }
 
     private byte[] table(String subject, int code) {
-        return ask(subject, code, CommandHeader.EMPTY).body();
+        return ask(subject, code, ofTables).body();
     }
 
     private Answer ask(String subject, int code, CommandHeader header) {

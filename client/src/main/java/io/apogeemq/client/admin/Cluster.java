@@ -18,6 +18,7 @@ import io.apogeemq.remoting.protocol.admin.VerifyStoreStatus;
 import io.apogeemq.remoting.protocol.admin.ViewBrokerStatsDataRequestHeader;
 import io.apogeemq.remoting.protocol.group.ConnectedProducer;
 import io.apogeemq.remoting.protocol.group.ProducerTable;
+import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.replica.BrokerEpochs;
@@ -137,11 +138,22 @@ public final class Cluster {
 
     /** The runtime status of a broker, sorted by key. */
     public SortedMap<String, String> brokerStatus(String brokerAddress) {
-        return new TreeMap<>(
-                WireJson.read(
-                                read("status", brokerAddress, RequestCode.GET_BROKER_RUNTIME_INFO),
-                                KvTable.class)
-                        .table());
+        return status(brokerAddress, CommandHeader.EMPTY);
+    }
+
+    /** The same, but a user without Get on the cluster gets a part that {@link OnlyVisible} marks, and no refusal. */
+    public SortedMap<String, String> visibleStatus(String brokerAddress) {
+        return status(brokerAddress, OnlyVisible.HEADER);
+    }
+
+    private SortedMap<String, String> status(String address, CommandHeader header) {
+        Answer answer =
+                calls.ask(
+                        "the status of broker '" + address + "'",
+                        address,
+                        RequestCode.GET_BROKER_RUNTIME_INFO,
+                        header);
+        return new TreeMap<>(answer.as(KvTable.class).table());
     }
 
     /** The slaves of a master, or the master of a slave. */
@@ -163,11 +175,21 @@ public final class Cluster {
 
     /** The effective settings of a broker. */
     public SortedMap<String, String> brokerConfig(String brokerAddress) {
+        return config(brokerAddress, CommandHeader.EMPTY);
+    }
+
+    /** The same, but a user without Get on the cluster gets the few that concern topics and groups, as in {@link #visibleStatus}. */
+    public SortedMap<String, String> visibleConfig(String brokerAddress) {
+        return config(brokerAddress, OnlyVisible.HEADER);
+    }
+
+    private SortedMap<String, String> config(String brokerAddress, CommandHeader header) {
         Answer answer =
                 calls.ask(
                         "the settings of broker '" + brokerAddress + "'",
                         brokerAddress,
-                        RequestCode.GET_BROKER_CONFIG);
+                        RequestCode.GET_BROKER_CONFIG,
+                        header);
         SortedMap<String, String> settings = new TreeMap<>(PropertiesText.read(answer.body()));
         String exact = answer.fields().as(GetBrokerConfigResponseHeader.class).exact();
         settings.putAll(PropertiesText.read(exact.getBytes(StandardCharsets.UTF_8)));

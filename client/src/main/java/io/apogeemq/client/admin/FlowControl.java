@@ -35,15 +35,16 @@ public final class FlowControl {
         this.groups = groups;
     }
 
-    /** The topics whose sends have a quota. */
+    /** The topics that the user may see, and whose sends have a quota. */
     public SortedMap<String, Quota> topicQuotas(String brokerAddress) {
-        return quotas(cluster.contents(brokerAddress).topics(), TopicConfig::attributes);
+        return quotas(cluster.contents(brokerAddress).visible().topics(), TopicConfig::attributes);
     }
 
-    /** The groups whose reads have a quota. */
+    /** The groups that the user may see, and whose reads have a quota. */
     public SortedMap<String, Quota> groupQuotas(String brokerAddress) {
         return quotas(
-                cluster.contents(brokerAddress).groups(), SubscriptionGroupConfig::attributes);
+                cluster.contents(brokerAddress).visible().groups(),
+                SubscriptionGroupConfig::attributes);
     }
 
     /**

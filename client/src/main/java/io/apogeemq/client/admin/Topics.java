@@ -8,6 +8,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.GroupList;
+import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import io.apogeemq.remoting.protocol.namesrv.DeleteTopicInNamesrvRequestHeader;
 import io.apogeemq.remoting.protocol.namesrv.GetKvConfigResponseHeader;
 import io.apogeemq.remoting.protocol.namesrv.KvKeyHeader;
@@ -29,6 +30,7 @@ import java.util.SortedSet;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 
 /**
  * Manages the topics of a cluster: settings, routes and offsets.
@@ -218,21 +220,46 @@ public final class Topics {
 
     /** The groups that consume the topic or have an offset in it; empty for an unknown topic. */
     public SortedSet<String> groups(String topic) {
+        return groups(topic, this::groupsOn);
+    }
+
+    /** Those of them that the user may see. */
+    public SortedSet<String> visibleGroups(String topic) {
+        return groups(topic, this::visibleGroupsOn);
+    }
+
+    private SortedSet<String> groups(
+            String topic, BiFunction<String, String, SortedSet<String>> onBroker) {
         SortedSet<String> groups = new TreeSet<>();
         List<BrokerData> brokers =
                 findRoute(topic).map(TopicRouteData::brokerDatas).orElse(List.of());
-        brokers.forEach(broker -> groups.addAll(groupsOn(addressOf(broker), topic)));
+        brokers.forEach(broker -> groups.addAll(onBroker.apply(addressOf(broker), topic)));
         return groups;
     }
 
     /** Like {@link #groups}, on one broker. */
     public SortedSet<String> groupsOn(String brokerAddress, String topic) {
+        return groupsOn(brokerAddress, topic, new TopicHeader(topic));
+    }
+
+    /** Those of them that the user may see. */
+    public SortedSet<String> visibleGroupsOn(String brokerAddress, String topic) {
+        return groupsOn(
+                brokerAddress,
+                topic,
+                out -> {
+                    new TopicHeader(topic).write(out);
+                    OnlyVisible.HEADER.write(out);
+                });
+    }
+
+    private SortedSet<String> groupsOn(String brokerAddress, String topic, CommandHeader header) {
         byte[] body =
                 calls.ask(
                                 "the groups of topic '" + topic + "'",
                                 brokerAddress,
                                 RequestCode.QUERY_TOPIC_CONSUME_BY_WHO,
-                                new TopicHeader(topic))
+                                header)
                         .body();
         return new TreeSet<>(WireJson.read(body, GroupList.class).groupList());
     }

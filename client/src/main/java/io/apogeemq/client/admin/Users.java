@@ -11,6 +11,7 @@ import static io.apogeemq.remoting.code.RequestCode.AUTH_LIST_USER;
 import static io.apogeemq.remoting.code.RequestCode.AUTH_UPDATE_USER;
 import static io.apogeemq.remoting.code.RequestCode.EXPLAIN_ACCESS;
 import static io.apogeemq.remoting.code.RequestCode.EXPORT_USER;
+import static io.apogeemq.remoting.code.RequestCode.GET_OLD_PASSWORD_CLIENTS;
 import static io.apogeemq.remoting.code.RequestCode.IMPORT_USER;
 import static io.apogeemq.remoting.code.RequestCode.ROTATE_PASSWORD;
 
@@ -20,6 +21,7 @@ import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.UserType;
+import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.user.AccessExplanation;
@@ -28,6 +30,7 @@ import io.apogeemq.remoting.protocol.user.AclRequestHeader;
 import io.apogeemq.remoting.protocol.user.ExplainAccessRequestHeader;
 import io.apogeemq.remoting.protocol.user.ListAclsRequestHeader;
 import io.apogeemq.remoting.protocol.user.ListUsersRequestHeader;
+import io.apogeemq.remoting.protocol.user.OldPasswordClients;
 import io.apogeemq.remoting.protocol.user.UserInfo;
 import io.apogeemq.remoting.protocol.user.UserRequestHeader;
 import java.util.List;
@@ -77,7 +80,19 @@ public final class Users {
     /** Creates a user, or gives it this password, type and status. */
     public String put(String masterAddress, UserInfo user) {
         boolean exists = fetch(masterAddress, user.username()).isPresent();
-        return send("copy", masterAddress, exists ? AUTH_UPDATE_USER : AUTH_CREATE_USER, user);
+        CommandHeader header =
+                out -> {
+                    new UserRequestHeader(user.username()).write(out);
+                    out.put(UserRequestHeader.IMPORTED, "true");
+                };
+        int code = exists ? AUTH_UPDATE_USER : AUTH_CREATE_USER;
+        return calls.ask(
+                        "copy of user '" + user.username() + "'",
+                        masterAddress,
+                        code,
+                        header,
+                        user.toJson())
+                .remark();
     }
 
     /** Fails if the user exists with another password or type, or is disabled. */
@@ -115,6 +130,12 @@ public final class Users {
                 masterAddress,
                 ROTATE_PASSWORD,
                 UserInfo.of(name, password.reveal(), "", ""));
+    }
+
+    /** Who has signed with the previous password at this broker, which may be a slave. Only ApogeeMQ's brokers know this. */
+    public OldPasswordClients oldPasswordClients(String brokerAddress, String name) {
+        return askAbout("the clients", brokerAddress, GET_OLD_PASSWORD_CLIENTS, name, NO_BODY)
+                .as(OldPasswordClients.class);
     }
 
     /** Ends the previous password. */

@@ -83,6 +83,10 @@ class RequestWalkTest {
     private static final String MASTERS =
             "CONTROLLER_GET_METADATA_INFO CONTROLLER_GET_REPLICA_INFO CONTROLLER_GET_SYNC_STATE_DATA GET_PLAN";
 
+    /** TeamsTest, in the console, checks what they show. */
+    private static final String WITHIN_SIGHT =
+            "GET_GROWTH_PLANS GET_SETTINGS INSPECT_BROKER LIST_GROUP_SUMMARIES LIST_TOPIC_SUMMARIES LIST_TRANSACTIONS";
+
     /** Has the members of all bodies that name a topic or a group. */
     private static final String BODY =
             """
@@ -178,8 +182,10 @@ class RequestWalkTest {
     }
 
     @Test
-    void aUserWithoutRightsLearnsOnlyWhoItIs() {
-        assertEquals(names("WHO_AM_I"), passing(broker, POWERLESS, Guard.NOT_AUTHORIZED));
+    void aUserWithoutRightsGetsOnlyWhatIsCutToItsSight() {
+        assertEquals(
+                names("WHO_AM_I " + WITHIN_SIGHT),
+                passing(broker, POWERLESS, Guard.NOT_AUTHORIZED));
         assertEquals(names(LOOKUPS), passing(nameServer, POWERLESS, Guard.NOT_AUTHENTICATED));
         assertEquals(names(MASTERS), passing(controller, POWERLESS, Guard.NOT_AUTHENTICATED));
     }
@@ -345,6 +351,8 @@ class RequestWalkTest {
             out.put("clientID", "c");
             out.put("msgId", "");
             out.put("action", "status");
+            out.put("statsName", "TOPIC_PUT_NUMS");
+            out.put("statsKey", "orders");
         };
     }
 

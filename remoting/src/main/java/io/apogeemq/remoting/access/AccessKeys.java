@@ -82,7 +82,16 @@ public final class AccessKeys {
     public static final ConfigKey AUDIT_LOG =
             ConfigKey.bool("auditLogEnabled")
                     .defaultShownAs("true with access control")
-                    .means("Changes and refusals are written to the audit log.")
+                    .means("Changes, refusals and the reads of tools are written to the audit log.")
+                    .build();
+
+    public static final ConfigKey MIN_PASSWORD_LENGTH =
+            ConfigKey.integer("minPasswordLength")
+                    .range(0, 128)
+                    .defaultsTo(0)
+                    .reloadable()
+                    .means(
+                            "A new password with fewer characters is refused. Present and imported ones stay valid.")
                     .build();
 
     private AccessKeys() {}
@@ -114,6 +123,7 @@ public final class AccessKeys {
     /** Whether the key with this name decides who may do what. */
     static boolean contains(String name) {
         return name.equals(ACL_ENABLE.name())
+                || name.equals(MIN_PASSWORD_LENGTH.name())
                 || List.of(shared()).stream().anyMatch(key -> key.name().equals(name));
     }
 

@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes changes and refusals to the logger {@value #LOGGER}, one JSON object a line.
+ * Writes changes, refusals, sign-ins and the reads of tools to the logger {@value #LOGGER}, one JSON object a line.
  *
  * <p>Every change gets a line. Refusals and failures are limited by {@link RecentRefusals}, so they can neither
- * fill the disk nor crowd out changes. Lines that find the queue full are dropped, and the next one
+ * fill the disk nor crowd out changes. Reads and sign-ins have such a limit of their own. Lines that find the queue full are dropped, and the next one
  * has their number.
  *
  * <p>Threads: safe for any thread, and never blocks; the thread {@code audit} writes.
@@ -67,17 +67,21 @@ public final class AuditLog {
     private final Clock clock;
     private final Workers writer; // null: there is no audit log
     private final RecentRefusals recent;
+    private final RecentRefusals recentUses;
+    private final AtomicLong repeatedUses = new AtomicLong(); // since the last line of one
     private volatile Tolerated tolerated;
     private final LogThrottle warnings;
     private final LongAdder refusals = new LongAdder();
     private final AtomicLong repeats = new AtomicLong(); // since the last line of a refusal
     private final AtomicLong dropped = new AtomicLong();
 
-    AuditLog(String server, boolean isEnabled, Clock clock, IntFunction<Workers> thread) {
+    /** @param thread makes one with a queue of the given capacity */
+    public AuditLog(String server, boolean isEnabled, Clock clock, IntFunction<Workers> thread) {
         this.server = server;
         this.clock = clock;
         this.writer = isEnabled ? thread.apply(MAX_QUEUED) : null;
         this.recent = new RecentRefusals(clock);
+        this.recentUses = new RecentRefusals(clock);
         this.tolerated = new Tolerated(clock);
         this.warnings = new LogThrottle(WARNING_INTERVAL, clock);
     }
@@ -134,6 +138,29 @@ public final class AuditLog {
         Change change = new Change(sender, request.code());
         NAMING_FIELDS.forEach(name -> change.note(name, request.fields().stringOr(name, "")));
         return change;
+    }
+
+    /**
+     * Logs a use that changes nothing, such as a read or a sign-in. The same one gets a line once a minute.
+     *
+     * @param topic empty if it concerns none
+     */
+    public void note(String event, String user, IpAddress from, String request, String topic) {
+        if (writer == null) {
+            return;
+        }
+        long key = key(user, from, request.hashCode(), 31 * event.hashCode() + topic.hashCode());
+        if (recentUses.isNew(key) && recentUses.takeLine()) {
+            long unlogged = repeatedUses.getAndSet(0);
+            write(
+                    event,
+                    user,
+                    from,
+                    request,
+                    out -> out.memberUnlessEmpty("topic", cut(topic)).member("unlogged", unlogged));
+        } else {
+            repeatedUses.incrementAndGet();
+        }
     }
 
     /** Whether a refusal is worth its texts; one that is not is counted. */
@@ -246,7 +273,8 @@ public final class AuditLog {
         return text.length() <= MAX_CHARS ? text : text.substring(0, MAX_CHARS) + "...";
     }
 
-    void close() {
+    /** Writes what is left. */
+    public void close() {
         if (writer != null) {
             writer.close();
         }

@@ -106,7 +106,7 @@ final class Authenticator {
             boolean isReal = i < secrets.size();
             Secret secret = isReal ? secrets.get(i) : DECOY;
             if (scheme.isSigned(signed, secret.reveal()) && isReal) {
-                return new Sender(Proof.USER, name, secret, from, isForwarded);
+                return new Sender(Proof.USER, name, secret, from, isForwarded, i > 0);
             }
         }
         boolean isAtHome = user != null && user.isEnabled() && user.whiteAddresses().contains(from);

@@ -20,6 +20,7 @@ import io.apogeemq.remoting.protocol.guard.AccessMode;
 import io.apogeemq.remoting.protocol.guard.AccessState;
 import io.apogeemq.remoting.protocol.guard.Identity;
 import io.apogeemq.remoting.protocol.guard.ToleratedClients;
+import io.apogeemq.remoting.protocol.user.OldPasswordClients;
 import io.apogeemq.remoting.tls.TlsMode;
 import io.apogeemq.remoting.tls.TlsServer;
 import java.net.InetAddress;
@@ -98,6 +99,7 @@ public final class Guard implements AutoCloseable {
     private volatile Supplier<String> rulesProblem = () -> "";
     private volatile UnaryOperator<String> parents = UnaryOperator.identity();
     private volatile Latest latest = new Latest();
+    private volatile OldPasswordUses oldPasswords;
 
     /**
      * Knows the inner credentials and the initial user, until it gets other {@link #useRules rules}.
@@ -120,6 +122,7 @@ public final class Guard implements AutoCloseable {
         this.cluster = cluster;
         this.clock = clock;
         this.tls = tls;
+        this.oldPasswords = new OldPasswordUses(clock);
         this.authenticator = new Authenticator(config);
         this.turns = new PasswordTurns(PAUSE_AFTER_WRONG, LANES_PER_ADDRESS, clock);
         this.audit = new AuditLog(server, config.audits(), clock, auditThread);
@@ -142,6 +145,7 @@ public final class Guard implements AutoCloseable {
         rules = earlier.rules;
         mayLackUsers = earlier.mayLackUsers;
         parents = earlier.parents;
+        oldPasswords = earlier.oldPasswords;
         latest = earlier.latest;
         latest.guard = this;
     }
@@ -231,6 +235,9 @@ public final class Guard implements AutoCloseable {
             sender = Sender.nameless(Proof.NOT_ASKED, from, isForwarded);
         } else {
             sender = isForwarded ? forwarded(request, peer) : direct(request, permission, peer);
+        }
+        if (sender.hasOldPassword()) {
+            oldPasswords.note(sender, request);
         }
         if (permission.isRestricted() && isForwarded) {
             throw refusal(sender, code, "the gRPC gateway forwards no administration");
@@ -438,6 +445,11 @@ public final class Guard implements AutoCloseable {
                 audit.tolerated().ageMillis());
     }
 
+    /** Who signs with the previous password of a user. The first question may only begin the watch. */
+    public OldPasswordClients oldPasswordClients(String user) {
+        return oldPasswords.of(user, rules());
+    }
+
     /** As whom the sender of an admitted request is known. */
     public Identity identity(Rights rights, InetAddress peer) {
         AccessRules now = rules();
@@ -450,7 +462,8 @@ public final class Guard implements AutoCloseable {
                 mode(),
                 isVerified ? sender.name() : "",
                 isVerified && isSuper,
-                config.isEnabled() && now.whiteAddresses().contains(IpAddress.of(peer)));
+                config.isEnabled() && now.whiteAddresses().contains(IpAddress.of(peer)),
+                isVerified && !rights.sight().isWhole());
     }
 
     private AccessMode mode() {
@@ -486,6 +499,10 @@ public final class Guard implements AutoCloseable {
     /** Whether such a refusal has not been logged lately. If it has, this one is counted. */
     boolean isNews(Sender sender, int code, int subject) {
         return audit.isNews(sender.name(), sender.address(), code, subject);
+    }
+
+    void noteRead(Sender sender, int code, String topic) {
+        audit.note("read", sender.name(), sender.address(), RequestCode.nameOf(code), topic);
     }
 
     boolean authorizes(int code) {

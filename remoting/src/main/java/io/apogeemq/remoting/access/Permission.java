@@ -3,6 +3,7 @@ package io.apogeemq.remoting.access;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.ResourceType;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -130,6 +131,12 @@ public final class Permission {
         return using(actions + " on the topic of the stored message", NOTHING);
     }
 
+    /** Any user may ask, and the handler leaves out what is beyond its {@link Sight}. */
+    public static final Permission WITHIN_SIGHT =
+            using(
+                    "any user, who sees only its own topics and groups without Get on the cluster",
+                    NOTHING);
+
     /** Shows all topics, or all groups. */
     public static Permission listing(ResourceType type) {
         return using(
@@ -176,6 +183,19 @@ public final class Permission {
     /** The same for a request that is written to the audit log. */
     public Permission changing() {
         return new Permission(Kind.CHANGE, text, check, isForServers, exceptional);
+    }
+
+    /** The same, but any user may ask for {@link OnlyVisible}. The handler then uses {@link Rights#sightIn}. */
+    public Permission orVisiblePart() {
+        requirePlain();
+        return new Permission(
+                kind,
+                text + "; for its own part, any user",
+                (request, rights) -> {
+                    if (!OnlyVisible.isAskedIn(request)) {
+                        check.check(request, rights);
+                    }
+                });
     }
 
     /** The same, but servers that can't sign may ask, too. */

@@ -10,6 +10,7 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.access.Sender.Proof;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.Forwarded;
+import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
@@ -39,12 +40,16 @@ public final class Rights {
     public static final List<Action> SUB = List.of(Action.SUB);
     private static final List<Action> READ = List.of(Action.SUB, Action.GET);
     private static final List<Action> SHOW = List.of(Action.LIST, Action.GET);
+    private static final List<Action> GET = List.of(Action.GET);
+    private static final List<Action> ANY = List.of(Action.values());
 
     /** Of a request that nobody checks. */
     public static final Rights ALL =
             new Rights(null, Sender.nameless(Proof.NOT_ASKED, null, false), 0, null, null);
 
     private static final String ALL_NAMES = "*";
+    private static final String VALID_PASSWORD =
+            "to be an enabled user, and to sign with its present password";
     private static final Set<String> INTERNAL_TOPICS =
             Set.of(
                     TopicName.SCHEDULE,
@@ -193,10 +198,13 @@ public final class Rights {
 
     /** Sub on both. Tools read topics in the name of one group, which needs no rule. */
     public void requireConsuming(String group, String topic) {
-        if (!group.equals(GroupName.TOOLS_CONSUMER)) {
+        if (group.equals(GroupName.TOOLS_CONSUMER)) {
+            requireTopic(topic, SUB);
+            noteRead(topic);
+        } else {
             requireGroup(group, SUB);
+            requireTopic(topic, SUB);
         }
-        requireTopic(topic, SUB);
     }
 
     /** Whether a check must be repeated after a read: a light queue gets its parent with its first message. */
@@ -207,11 +215,20 @@ public final class Rights {
     /** Sub or Get, to see the messages of a topic without consuming them. */
     public void requireReading(String topic) {
         requireTopic(topic, isInternal(topic) ? SUB : READ);
+        noteRead(topic);
+    }
+
+    /** Tells the audit log that a tool gets or searches messages of this topic; empty: of all that it may read. */
+    public void noteRead(String topic) {
+        if (latest != null && !isServer()) {
+            guard().noteRead(sender, code, topic.isEmpty() ? ALL_NAMES : topic);
+        }
     }
 
     /** The same for a message that was found by its offset. */
     public void requireReadingStored(String topic) {
         requireStored(topic, isInternal(topic) ? SUB : READ);
+        noteRead(topic);
     }
 
     /** For the topic of a message that was found by its offset. The refusal does not name it. */
@@ -255,6 +272,25 @@ public final class Rights {
         }
     }
 
+    /** What lists may show. */
+    public Sight sight() {
+        if (isUnlimited()
+                || guard().isLogOnly()
+                || allows(ResourceType.CLUSTER, guard().cluster(), GET)) {
+            return Sight.WHOLE;
+        }
+        boolean listsAll = allows(ResourceType.CLUSTER, guard().cluster(), SHOW);
+        return new Sight(
+                false,
+                topic -> listsAll || allowsTopic(topic, ANY),
+                group -> listsAll || allows(ResourceType.GROUP, group, ANY));
+    }
+
+    /** The same for a request of RocketMQ's, which shows all unless it asks for {@link OnlyVisible}. */
+    public Sight sightIn(RemotingCommand request) {
+        return OnlyVisible.isAskedIn(request) ? sight() : Sight.WHOLE;
+    }
+
     // ---- beyond rules
 
     public void requireSuperUser() {
@@ -271,7 +307,7 @@ public final class Rights {
 
     private void requireCurrent() {
         if (current() == null) {
-            deny("to be an enabled user");
+            deny(VALID_PASSWORD);
         }
     }
 
@@ -356,7 +392,11 @@ public final class Rights {
 
     private void deny(List<Action> anyOf, String type, String name) {
         if (isWorthTelling(anyOf, name)) {
-            deny(needs(anyOf, type, name));
+            // A waiting request may have lost its password, and no right.
+            deny(
+                    current() == null && !sender.name().isEmpty()
+                            ? VALID_PASSWORD
+                            : needs(anyOf, type, name));
         }
     }
 

@@ -11,8 +11,20 @@ import io.apogeemq.common.access.User;
  * @param name the user or server; empty if there is none, or its signature is wrong
  * @param secret with which it signed; null if it did not
  * @param address of the client, also if the gateway has forwarded the request
+ * @param hasOldPassword whether the secret is the previous one of a rotation
  */
-record Sender(Proof proof, String name, Secret secret, IpAddress address, boolean isForwarded) {
+record Sender(
+        Proof proof,
+        String name,
+        Secret secret,
+        IpAddress address,
+        boolean isForwarded,
+        boolean hasOldPassword) {
+
+    Sender(Proof proof, String name, Secret secret, IpAddress address, boolean isForwarded) {
+        this(proof, name, secret, address, isForwarded, false);
+    }
+
     /** Why the server takes the request. */
     enum Proof {
         /** The request needs no right, and its sender has none. */

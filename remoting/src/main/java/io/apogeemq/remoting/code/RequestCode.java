@@ -733,6 +733,9 @@ public final class RequestCode {
     /** Admin tool to broker: a step of the test whether another broker has the same passwords. */
     public static final int COMPARE_PASSWORDS = 30_114;
 
+    /** Who still signs with the previous password of a user. */
+    public static final int GET_OLD_PASSWORD_CLIENTS = 30_115;
+
     /**
      * Admin tool to master: start or stop a copy job, or report the progress.
      *

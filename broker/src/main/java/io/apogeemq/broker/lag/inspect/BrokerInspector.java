@@ -21,6 +21,7 @@ import io.apogeemq.common.topic.Retention;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.common.topic.TopicType;
+import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
 import io.apogeemq.remoting.protocol.inspect.BrokerInspection.Arrivals;
 import io.apogeemq.remoting.protocol.inspect.SetAside;
@@ -86,25 +87,26 @@ final class BrokerInspector {
         this.letters = letters;
     }
 
-    BrokerInspection inspect(BrokerInspection.Query query) {
-        long grown = growth.bytesInHour(store.offsets().max());
+    BrokerInspection inspect(BrokerInspection.Query query, Sight sight) {
+        long grown = sight.isWhole() ? growth.bytesInHour(store.offsets().max()) : 0;
         if (query.isLogOnly()) {
             return new BrokerInspection(
                     List.of(), List.of(), grown, List.of(), List.of(), List.of());
         }
         Map<String, Integer> queueCounts = store.queueCounts();
         return new BrokerInspection(
-                expiring(),
-                givenUp(queueCounts),
+                expiring(sight),
+                givenUp(queueCounts, sight),
                 grown,
-                closed(queueCounts, query.isBrokerClosed()),
-                unordered(),
+                closed(Sight.part(queueCounts, sight.topics()), query.isBrokerClosed()),
+                unordered(sight),
                 SetAside.sum(subscriptions.unwanted()).stream()
+                        .filter(it -> sight.hasGroup(it.group()))
                         .limit(BrokerInspection.MAX_ROWS)
                         .toList());
     }
 
-    private List<BrokerInspection.Unordered> unordered() {
+    private List<BrokerInspection.Unordered> unordered(Sight sight) {
         Set<BrokerInspection.Unordered> found = new LinkedHashSet<>(unordered.recent());
         found.removeIf(it -> pops.popsInOrder(it.group(), it.topic()));
         for (String group : progress.groups()) {
@@ -118,7 +120,10 @@ final class BrokerInspector {
                 }
             }
         }
-        return found.stream().limit(BrokerInspection.MAX_ROWS).toList();
+        return found.stream()
+                .filter(it -> sight.hasGroup(it.group()))
+                .limit(BrokerInspection.MAX_ROWS)
+                .toList();
     }
 
     /** Clients don't send to these, so their newest message is the only sign that they had producers. */
@@ -166,14 +171,16 @@ final class BrokerInspector {
         return newest;
     }
 
-    private List<TopicLag> expiring() {
+    private List<TopicLag> expiring(Sight sight) {
         BiFunction<String, TopicConfig, TopicLag> reading = lag.reading();
         long reservedMillis =
                 RetentionKeys.read(host.live().values()).fileReservedTime().toMillis();
         BiPredicate<String, TopicConfig> mayExpire = mayExpire(reservedMillis);
         List<TopicLag> found = new ArrayList<>();
         for (String group : progress.groups()) {
-            if (GroupName.isSystem(group) || groups.configs().findOrNull(group) == null) {
+            if (GroupName.isSystem(group)
+                    || !sight.hasGroup(group)
+                    || groups.configs().findOrNull(group) == null) {
                 continue;
             }
             for (String name : progress.topicsOf(group)) {
@@ -230,13 +237,17 @@ final class BrokerInspector {
                 && lag.catchUpMillis().orElse(Lag.NEVER) > left;
     }
 
-    private List<Arrivals> givenUp(Map<String, Integer> queueCounts) {
+    private List<Arrivals> givenUp(Map<String, Integer> queueCounts, Sight sight) {
         long now = host.clock().millis();
         List<Arrivals> found = new ArrayList<>();
         queueCounts.forEach(
                 (topic, queues) -> {
-                    if (topic.equals(TopicName.TRANSACTION_CHECK_EXHAUSTED)
-                            || (TopicName.isDeadLetter(topic) && topics.find(topic).isPresent())) {
+                    if (TopicName.isDeadLetter(topic)
+                            ? topics.find(topic).isPresent()
+                                    && sight.hasGroup(
+                                            topic.substring(TopicName.DEAD_LETTER_PREFIX.length()))
+                            : topic.equals(TopicName.TRANSACTION_CHECK_EXHAUSTED)
+                                    && sight.isWhole()) {
                         arrivals(topic, queues, now).ifPresent(found::add);
                     }
                 });

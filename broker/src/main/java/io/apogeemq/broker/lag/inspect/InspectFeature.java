@@ -84,8 +84,10 @@ public final class InspectFeature {
                 INSPECT_BROKER,
                 (request, reply) ->
                         reply.succeedWith(
-                                broker.inspect(request.fields().as(BrokerInspection.Query.class))),
-                Permission.cluster(GET),
+                                broker.inspect(
+                                        request.fields().as(BrokerInspection.Query.class),
+                                        reply.rights().sight())),
+                Permission.WITHIN_SIGHT,
                 ADMIN,
                 ANY_ROLE);
     }

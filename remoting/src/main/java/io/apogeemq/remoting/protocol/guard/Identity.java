@@ -11,13 +11,19 @@ import io.apogeemq.remoting.json.WireJson;
  *
  * @param user empty unless the server has verified its signature
  * @param isWhiteAddress whether everything from the asking address passes without a signature
+ * @param isLimited whether the user lacks Get on the cluster, and so sees only its own topics and groups
  */
 public record Identity(
         AccessMode mode,
         @Wire.Default String user,
         @Wire.Name("superUser") boolean isSuperUser,
-        @Wire.Name("whiteAddress") boolean isWhiteAddress)
+        @Wire.Name("whiteAddress") boolean isWhiteAddress,
+        @Wire.Name("limited") @Wire.Sparse boolean isLimited)
         implements BoundBody {
+
+    public Identity(AccessMode mode, String user, boolean isSuperUser, boolean isWhiteAddress) {
+        this(mode, user, isSuperUser, isWhiteAddress, false);
+    }
 
     public Identity {
         requireNonNull(mode, "mode");

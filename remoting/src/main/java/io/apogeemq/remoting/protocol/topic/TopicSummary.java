@@ -11,6 +11,7 @@ import io.apogeemq.remoting.json.JsonObject;
  * @param messageType its attribute {@code message.type}; empty if it has none
  * @param messages how many are stored, or {@link #UNKNOWN}
  * @param putTps messages stored a second, over the last minute
+ * @param bytes an estimate of what the messages take in the log; 0 if the broker does not tell
  */
 public record TopicSummary(
         String topic,
@@ -19,8 +20,22 @@ public record TopicSummary(
         int perm,
         @Wire.Name("type") @Wire.Sparse String messageType,
         long messages,
-        @Wire.Sparse double putTps)
+        @Wire.Sparse double putTps,
+        @Wire.Sparse long bytes,
+        @Wire.Sparse double putBytesPerSecond)
         implements BoundBody {
+
+    public TopicSummary(
+            String topic,
+            int readQueues,
+            int writeQueues,
+            int perm,
+            String messageType,
+            long messages,
+            double putTps) {
+        this(topic, readQueues, writeQueues, perm, messageType, messages, putTps, 0, 0);
+    }
+
     /** The broker tells neither the number of messages nor their rate. */
     public static final long UNKNOWN = -1;
 
@@ -33,6 +48,24 @@ public record TopicSummary(
                 config.attributes().getOrDefault(TopicConfig.ATTRIBUTE_MESSAGE_TYPE, ""),
                 messages,
                 putTps);
+    }
+
+    public TopicSummary withBytes(long stored, double perSecond) {
+        return new TopicSummary(
+                topic,
+                readQueues,
+                writeQueues,
+                perm,
+                messageType,
+                messages,
+                putTps,
+                stored,
+                perSecond);
+    }
+
+    /** Each message takes some bytes, so a topic with messages but no bytes is of an earlier release. */
+    public boolean hasBytes() {
+        return messages == 0 || bytes > 0;
     }
 
     public static TopicSummary read(JsonObject in) {
