@@ -9,6 +9,7 @@ import io.apogeemq.broker.config.PeerSettings;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigFile;
+import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigSchema;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.common.io.DurableFiles;
@@ -316,7 +317,12 @@ public final class NodeMain implements ServerProgram {
     }
 
     private static List<String> printed(NodeSettings node) {
-        List<String> lines = new ArrayList<>(List.of("# namesrv"));
+        List<String> lines = new ArrayList<>(List.of("# node"));
+        List<ConfigKey> ofNode = List.of(NodeKeys.all());
+        node.given().settings().stream()
+                .filter(it -> ofNode.contains(it.key()))
+                .forEach(it -> lines.add(it.key().name() + '=' + it.shownText()));
+        lines.add("# namesrv");
         node.nameServer().effective().forEach((key, value) -> lines.add(key + '=' + value));
         node.controller()
                 .ifPresent(

@@ -2,6 +2,7 @@ package io.apogeemq.admin;
 
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.NearestName;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
 /**
@@ -225,5 +227,15 @@ public final class Context {
 
     private Optional<String> value(String key) {
         return Optional.ofNullable(values.get(key)).filter(it -> !it.isEmpty());
+    }
+
+    /** In a file of credentials, only single quotes protect every character. */
+    public static ConfigFile withSecret(ConfigFile file, Secret secret) {
+        String line = "secretKey='" + secret.reveal().replace("'", "''") + "'";
+        return ConfigFile.parse(
+                file.name(),
+                file.with("secretKey", "")
+                        .text()
+                        .replaceAll("(?m)^secretKey\\b.*", Matcher.quoteReplacement(line)));
     }
 }

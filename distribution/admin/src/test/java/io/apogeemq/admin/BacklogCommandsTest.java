@@ -79,6 +79,8 @@ class BacklogCommandsTest {
                         .containsAll(
                                 List.of(
                                         "Consume Diff Total: 4",
+                                        "Consume TPS: 0.00",
+                                        "Delivered TPS: 0.00",
                                         "Ready: 4",
                                         "Waiting For Retry: 0")),
                 before.out());

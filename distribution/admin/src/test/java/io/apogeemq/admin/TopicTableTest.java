@@ -44,9 +44,9 @@ class TopicTableTest {
             awaitStored(cluster, "shop%orders", 50);
             List<String> expected =
                     List.of(
-                            "#Topic #Type #Queues #Messages #InTPS #Retention #Groups",
-                            "idle - 16 0 RATE 3d -",
-                            "shop%orders FIFO 32 50 RATE 2h billing");
+                            "#Topic #Type #Queues #Messages #InTPS #Retention #Groups #Bytes #InBytes/s",
+                            "idle - 16 0 RATE 3d - ~0 RATE",
+                            "shop%orders FIFO 32 50 RATE 2h billing ~BYTES RATE");
 
             assertEquals(expected, table(cluster));
             cluster.assertPrints(
@@ -70,7 +70,8 @@ class TopicTableTest {
     private static List<String> table(TwoBrokers cluster) {
         return cluster.done("topicList --long")
                 .replaceAll(" +", " ")
-                .replaceAll("\\d+\\.\\d\\d", "RATE")
+                .replaceAll("(?m)\\d+\\.\\d\\d|(?<= )\\d+$", "RATE")
+                .replaceAll("~\\d{4,5}", "~BYTES")
                 .lines()
                 .toList();
     }

@@ -8,6 +8,7 @@ import io.apogeemq.common.Live;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -213,5 +214,69 @@ class UserCommandsTest {
     private static void createSender(String name, String secret) {
         broker.done("createUser -u " + name + " -p " + secret + ALL);
         broker.done("createAcl -s User:" + name + " -r Topic:orders -a Pub -d Allow" + ALL);
+    }
+
+    @Test
+    void aRotationNamesTheClientsOfTheOldPasswordAndCanWaitForThem() {
+        createSender("careful", "first");
+        String finish = "updateUser -u careful --finishWhenUnused" + ALL;
+        broker.done("updateUser -u careful --rotate -p second" + ALL);
+        assertFails("must watch for", finish);
+
+        assertTrue(broker.canSend("careful", "first"));
+        assertFails("still use the old password: 127.0.0.1 in group", finish);
+        assertTrue(
+                broker.run("getUser -u careful" + ALL)
+                        .err()
+                        .contains("still use the old password: 127.0.0.1"));
+        assertTrue(broker.canSend("careful", "first"));
+
+        broker.done(finish + " --quiet 1 --wait 60");
+        assertFalse(broker.canSend("careful", "first"));
+
+        broker.done("updateUser -u careful --rotate -p third" + ALL);
+        assertTrue(broker.canSend("careful", "second"));
+        CommandLineRun plain = broker.run("updateUser -u careful --finishRotation" + ALL);
+        plain.assertSucceeded();
+        assertTrue(
+                plain.err().contains("locked out, because it used the old password: 127.0.0.1"),
+                plain::toString);
+    }
+
+    @Test
+    void aShortPasswordGetsAWarningUntilASettingRefusesNewOnes() throws IOException {
+        CommandLineRun weak = broker.run("createUser -u weak -p 1 -t Super" + ALL);
+        weak.assertSucceeded();
+        assertTrue(weak.err().contains("easy to guess"), weak::toString);
+        assertEquals("", broker.run("createUser -u strong -p twelve-chars" + ALL).err());
+
+        broker.done("updateBrokerConfig -k minPasswordLength -v 12" + ALL);
+        try {
+            for (String change :
+                    List.of(
+                            "createUser -u weaker -p 2",
+                            "updateUser -u strong -p 2",
+                            "updateUser -u strong --rotate -p 2")) {
+                assertFails("at least 12 characters", change + ALL);
+            }
+            assertTrue(broker.canSend("weak", "1"));
+            broker.done("updateUser -u weak -p 1" + ALL);
+            Path saved =
+                    Files.writeString(
+                            home.resolve("weak.json"),
+                            """
+                            {"users": [{"username": "brought", "password": "3", "userType": "Super", "userStatus": "enable"}], "acls": []}""");
+            broker.done("importMetadata -f " + saved + ALL);
+            assertTrue(broker.canSend("brought", "3"));
+        } finally {
+            broker.done("updateBrokerConfig -k minPasswordLength -v 0" + ALL);
+        }
+        broker.done("deleteUser -u weak" + ALL);
+        broker.done("deleteUser -u brought" + ALL);
+    }
+
+    private static void assertFails(String text, String line) {
+        CommandLineRun run = broker.run(line);
+        assertTrue(run.exitCode() == 1 && run.err().contains(text), run::toString);
     }
 }

@@ -82,6 +82,7 @@ import io.apogeemq.admin.setup.ChangeNodes;
 import io.apogeemq.admin.setup.InitCluster;
 import io.apogeemq.admin.setup.RenewCertificates;
 import io.apogeemq.admin.setup.ReplaceNode;
+import io.apogeemq.admin.setup.WriteContext;
 import io.apogeemq.admin.standby.StandbyForget;
 import io.apogeemq.admin.standby.StandbyPromote;
 import io.apogeemq.admin.standby.StandbyRejoin;
@@ -188,6 +189,7 @@ public final class AllCommands implements CommandList {
                 ChangeUsers.create(),
                 ChangeUsers.update(),
                 ChangeUsers.delete(),
+                WriteContext.command(),
                 ShowUsers.getUser(),
                 ShowUsers.listUser(),
                 CopyUsers.users(),

@@ -31,7 +31,9 @@ public final class TopicReaders {
         this.admin = admin;
         List<BrokerBacklog> brokers = BrokerBacklog.ofAll(admin, fanout, topics).orElse(List.of());
         for (BrokerBacklog broker : brokers) {
-            Asked.of(broker.address(), admin.cluster().contents(broker.address())::consumerOffsets)
+            Asked.of(
+                            broker.address(),
+                            admin.cluster().contents(broker.address()).visible()::consumerOffsets)
                     .answer()
                     .ifPresent(it -> add(broker, it.keySet()));
         }
@@ -59,7 +61,7 @@ public final class TopicReaders {
     public SortedSet<String> groups(String topic) {
         return isListed
                 ? new TreeSet<>(byTopic.getOrDefault(topic, Set.of()))
-                : admin.topics().groups(topic);
+                : admin.topics().visibleGroups(topic);
     }
 
     /** As RocketMQ's tools count it. */

@@ -24,12 +24,12 @@ public record TopicRetentions(Map<String, Duration> byTopic, Optional<Duration> 
     public static TopicRetentions ask(AdminClient admin, String address) {
 
         Optional<Duration> ofBroker =
-                Asked.of(address, () -> admin.cluster().brokerConfig(address))
+                Asked.of(address, () -> admin.cluster().visibleConfig(address))
                         .answer()
                         .map(it -> it.get(SETTING))
                         .map(TopicRetentions::parse);
         Map<String, Duration> byTopic = new HashMap<>();
-        for (TopicConfig topic : admin.cluster().contents(address).topics().values()) {
+        for (TopicConfig topic : admin.cluster().contents(address).visible().topics().values()) {
             Retention.of(topic)
                     .or(() -> ofBroker)
                     .ifPresent(it -> byTopic.put(topic.topicName(), it));

@@ -5,6 +5,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.census.TopicReaders;
+import io.apogeemq.admin.census.VisibleNames;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.error.MqException;
@@ -40,7 +41,10 @@ public final class StatsAll {
     private static void run(Invocation call) {
         Optional<String> wanted = call.arguments().text("topic");
         List<Row> rows = new ArrayList<>();
-        SortedSet<String> topics = call.admin().topics().names();
+        SortedSet<String> topics =
+                wanted.isEmpty() && VisibleNames.areLimited(call.admin())
+                        ? VisibleNames.topics(call.admin(), call.fanout())
+                        : call.admin().topics().names();
         var readers =
                 new TopicReaders(
                         call.admin(), call.fanout(), wanted.isPresent() ? 1 : topics.size());

@@ -6,8 +6,11 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.doctor.ClusterHealth;
 import io.apogeemq.admin.doctor.Doctor;
 import io.apogeemq.admin.explain.StalledGroups;
+import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.group.GroupTable;
 import io.apogeemq.admin.output.BrokerRow;
+import io.apogeemq.remoting.protocol.topic.TopicSummary;
+import java.util.List;
 
 /** The command {@code status}. Threads: confined to the main thread. */
 public final class StatusCommand {
@@ -37,8 +40,23 @@ public final class StatusCommand {
                         groups.lacking(
                                 health.withoutMaster().stream()
                                         .map(it -> it + ": no master")
-                                        .toList()));
+                                        .toList()),
+                        health.isLimited() ? ownInTps(call, health) : 0);
         call.answer(screen, screen::print);
         groups.problems().forEach(call::warn);
+    }
+
+    /** A master that fails here is among the problems of the groups. */
+    private static double ownInTps(Invocation call, ClusterHealth health) {
+        List<String> masters = List.copyOf(health.groups().keySet());
+        return Asked.each(
+                        call.fanout(),
+                        masters,
+                        it -> it,
+                        it -> call.admin().cluster().contents(it).topicSummaries())
+                .stream()
+                .flatMap(it -> it.answer().orElse(List.of()).stream())
+                .mapToDouble(TopicSummary::putTps)
+                .sum();
     }
 }

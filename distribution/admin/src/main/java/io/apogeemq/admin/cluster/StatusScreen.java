@@ -23,8 +23,12 @@ import java.util.OptionalDouble;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/** What {@code status} prints. The text shortens names to fit in 100 columns; the JSON does not. */
-record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody {
+/**
+ * What {@code status} prints. The text shortens names to fit in 100 columns; the JSON does not.
+ *
+ * @param ownInTps of the topics that a limited user sees
+ */
+record StatusScreen(ClusterHealth health, GroupTable table, double ownInTps) implements JsonBody {
     private static final int WIDTH = 100;
     private static final int NAME_WIDTH = 32;
     private static final int RELEASE_WIDTH = 14;
@@ -115,7 +119,7 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
     }
 
     private void printLoad(PrintStream out) {
-        if (health.answering().stream().noneMatch(BrokerRow::hasAnswered)) {
+        if (!health.isLimited() && health.answering().stream().noneMatch(BrokerRow::hasAnswered)) {
             line(out, "Messages/s", "unknown");
         } else {
             line(
@@ -136,6 +140,9 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
                         + "; open dead letters: "
                         + table.figure(sum(it -> it.deadLetters().open()));
         line(out, "Groups", table.groups().isEmpty() && !isComplete() ? "unknown" : groups);
+        if (health.isLimited()) {
+            line(out, "Scope", "only the topics and groups on which this user has a right");
+        }
         if (!isComplete()) {
             line(
                     out,
@@ -186,6 +193,9 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
                 .member("groups", table.groups().size())
                 .member("lag", sum(GroupSummaries::lag))
                 .member("openDeadLetters", sum(it -> it.deadLetters().open()));
+        if (health.isLimited()) {
+            out.member("limited", true);
+        }
         if (!health.zoneSafety().zones().isEmpty()) {
             out.member("zones", health.zoneSafety());
         }
@@ -205,11 +215,15 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
 
     private boolean hasAllRates() {
         return health.withoutMaster().isEmpty()
-                && health.answering().stream().allMatch(BrokerRow::hasAnswered);
+                && (health.isLimited()
+                        || health.answering().stream().allMatch(BrokerRow::hasAnswered));
     }
 
     /** The copies on slaves do not count. */
     private double inTps() {
+        if (health.isLimited()) {
+            return ownInTps;
+        }
         return health.answering().stream()
                 .filter(it -> it.broker().isMaster())
                 .mapToDouble(BrokerRow::inRateOfMinute)
@@ -217,6 +231,9 @@ record StatusScreen(ClusterHealth health, GroupTable table) implements JsonBody 
     }
 
     private double outTps() {
+        if (health.isLimited()) {
+            return table.groups().stream().mapToDouble(GroupSummary::consumeTps).sum();
+        }
         return health.answering().stream().mapToDouble(BrokerRow::outRateOfMinute).sum();
     }
 

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param answering the brokers that answer, sorted by name and id
  * @param withoutMaster the replica sets of which no master answers
  * @param groups by address, of the masters that have told them, and a further row for each gap
+ * @param isLimited whether the user sees only its own topics and groups, and no figures of the servers
  */
 public record ClusterHealth(
         boolean isOfNodes,
@@ -31,6 +32,7 @@ public record ClusterHealth(
         List<String> withoutMaster,
         Map<String, List<GroupSummary>> groups,
         ZoneSafety zoneSafety,
+        boolean isLimited,
         Diagnosis diagnosis) {
     /** How many servers of a kind answer. */
     public record Attendance(long up, long known) implements JsonBody {
@@ -90,6 +92,7 @@ public record ClusterHealth(
                 List.copyOf(withoutMaster),
                 Map.copyOf(groups),
                 layout.map(NodeLayout::zoneSafety).orElse(ZoneSafety.NONE),
+                topology.isLimited(),
                 diagnosis);
     }
 }

@@ -199,7 +199,8 @@ public final class ClusterSurvey {
                                 .toList());
         List<BrokerFacts> brokers = told.stream().map(it -> it.withGaps(gaps)).toList();
         var guards = new AccessSurvey(admin, inspections, fanout);
-        List<AccessFacts> access = guards.access(topology, brokers);
+        List<AccessFacts> access =
+                topology.isLimited() ? List.of() : guards.access(topology, brokers);
         VitalFacts vitals = vitals(access);
         return new ClusterFacts(
                 topology,
@@ -208,7 +209,9 @@ public final class ClusterSurvey {
                 ClosedTopics.ask(topology.registry(), brokers, admin, inspections, fanout),
                 access,
                 vitals,
-                NodeContacts.ask(topology, vitals, inspections, fanout),
+                topology.isLimited()
+                        ? NodeContacts.NONE
+                        : NodeContacts.ask(topology, vitals, inspections, fanout),
                 guards.users(brokers, access, isGlance),
                 guards.administrators(topology, access),
                 clock.millis());
@@ -320,7 +323,9 @@ public final class ClusterSurvey {
     }
 
     private Asked<Map<String, String>> settings(BrokerNode broker) {
-        return Asked.of(broker.address(), () -> admin.cluster().brokerConfig(broker.address()));
+        return Asked.of(
+                broker.address(),
+                () -> Asked.whole(admin.cluster().visibleConfig(broker.address())));
     }
 
     private List<Asked<Set<String>>> topics(List<String> reachable) {
@@ -365,7 +370,7 @@ public final class ClusterSurvey {
             boolean hasOtherMasters,
             boolean speaksForItsSet) {
         String address = node.address();
-        Asked<StatusRows> status = settings.then(() -> status(admin, address));
+        Asked<StatusRows> status = settings.thenUnlessWithheld(() -> status(admin, address));
         Asked<HaStatus> replication = replication(status);
         // The groups come first and in pages. The inspection then finds their queues read.
         var groups =
@@ -396,11 +401,12 @@ public final class ClusterSurvey {
 
     private StatusRows status(AdminClient asker, String address) {
         long asked = clock.millis();
-        return new StatusRows(asker.cluster().brokerStatus(address), asked, clock.millis());
+        return new StatusRows(
+                Asked.whole(asker.cluster().visibleStatus(address)), asked, clock.millis());
     }
 
     private Asked<HaStatus> replication(Asked<StatusRows> status) {
-        return status.then(() -> admin.cluster().haStatus(status.server()));
+        return status.thenUnlessWithheld(() -> admin.cluster().haStatus(status.server()));
     }
 
     private VitalFacts vitals(List<AccessFacts> servers) {

@@ -59,6 +59,19 @@ public final class Doctor {
                     new PartialSums(),
                     new UnwellServers());
 
+    /** For a user without Get on the cluster. They need only the routes, and its own topics and groups. */
+    private static final List<Check> CHECKS_OF_A_TEAM =
+            List.of(
+                    new UnreachableServers(),
+                    new MissingMasters(),
+                    new ClosedTopics(),
+                    new ExpiringMessages(),
+                    new GrowingDeadLetters(),
+                    new OldTransactions(),
+                    new UnorderedGroups(),
+                    new TroubledGroups(),
+                    new PartialSums());
+
     /** Within this time, a member or controller that a plan moves has handed over or connected. */
     private static final Duration STEP_TIME = Duration.ofSeconds(3);
 
@@ -135,6 +148,12 @@ public final class Doctor {
     }
 
     private Diagnosis judge(ClusterFacts cluster, Findings findings) {
+        if (cluster.topology().isLimited()) {
+            CHECKS_OF_A_TEAM.forEach(check -> check.run(cluster, findings));
+            findings.add(Finding.of(Kind.LIMITED_VIEW, Severity.NOTE, About.CLUSTER));
+            cluster.topology().layout().ifPresent(any -> findings.speakOfNodes());
+            return findings.diagnosis(survey.nameServers());
+        }
         refusals.run(cluster, findings);
         CHECKS.forEach(check -> check.run(cluster, findings));
         ChangingNodes.report(cluster, findings);

@@ -39,6 +39,11 @@ public record Topology(
         return NodeLayout.of(nodes, registry.brokers());
     }
 
+    /** Whether the brokers tell this user only about its own topics and groups. */
+    boolean isLimited() {
+        return settings.stream().anyMatch(Asked::isWithheld);
+    }
+
     /** The nodes whose controllers are members of their group. While they move, more of them run. */
     List<String> voters(NodeLayout layout) {
         List<String> planned = layout.now().controllerNodes();

@@ -70,6 +70,9 @@ final class RetryLimits implements Check {
                     Rule.without(group.connected().map(RetryLimits::variantOf).orElse("")),
                     List.of());
         }
+        // It makes no difference which of two equal limits counts.
+        members.keySet()
+                .removeIf(it -> it.variant().equals("own") && it.limit() == config.retryMaxTimes());
         members.forEach(
                 (rule, ids) -> {
                     Finding.Builder remark =

@@ -6,10 +6,12 @@ import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.code.Remarks;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import io.apogeemq.remoting.transport.RemotingException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -53,6 +55,24 @@ public final class Asked<T> {
                 : of(server, question);
     }
 
+    /** Returns the settings or status of a broker, but fails for the part that a user without Get on the cluster gets. */
+    public static <M extends Map<String, String>> M whole(M rows) {
+        if (OnlyVisible.isPart(rows)) {
+            throw new Withheld();
+        }
+        return rows;
+    }
+
+    /** Whether {@link #whole} has failed. It counts as a denial, but no check misses the answer. */
+    public boolean isWithheld() {
+        return failure instanceof Withheld;
+    }
+
+    /** Like {@link #then}, but spares the audit log a question that needs Get on the cluster. */
+    public <N> Asked<N> thenUnlessWithheld(Supplier<N> question) {
+        return isWithheld() ? thenIfAnswered(question) : then(question);
+    }
+
     /** Asks the same server something that it would refuse if it has refused this. */
     public <N> Asked<N> thenIfAnswered(Supplier<N> question) {
         return failure != null ? new Asked<>(server, null, failure) : of(server, question);
@@ -86,7 +106,7 @@ public final class Asked<T> {
 
     /** The answer that a check needs. Without one, the check is recorded as not made. */
     public Optional<T> neededFor(Kind check, Findings findings) {
-        if (failure != null) {
+        if (failure != null && !isWithheld()) {
             findings.unchecked(check, reason(), server);
         }
         return answer();
@@ -104,7 +124,9 @@ public final class Asked<T> {
     /** Whether nothing came back, not even a refusal. */
     public boolean isSilent() {
         return failure != null
-                && !(failure instanceof BrokerRefusedException || failure instanceof Ignored);
+                && !(failure instanceof BrokerRefusedException
+                        || failure instanceof Ignored
+                        || isWithheld());
     }
 
     /** Whether the time ran out. A server that is slow does that, and one that has ended does not. */
@@ -134,7 +156,8 @@ public final class Asked<T> {
             return (refusal.code() == ResponseCode.NO_PERMISSION && !refusal.isUnsupported())
                     || Remarks.isDeniedByRocketMq4(refusal.getMessage());
         }
-        return failure.getCause() != null && isDenial(failure.getCause());
+        return failure instanceof Withheld
+                || (failure.getCause() != null && isDenial(failure.getCause()));
     }
 
     public boolean isUnsupported() {
@@ -157,6 +180,14 @@ public final class Asked<T> {
         }
         // Netty's native transport puts the system call before the reason.
         return text.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
+    }
+
+    private static final class Withheld extends MqException {
+        private static final long serialVersionUID = 1L;
+
+        Withheld() {
+            super(ErrorCategory.CALLER, "this user needs Get on the cluster");
+        }
     }
 
     private static final class Ignored extends MqException {

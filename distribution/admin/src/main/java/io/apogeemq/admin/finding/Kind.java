@@ -58,6 +58,7 @@ public enum Kind {
     GROUP_MISSING,
     REQUESTS_REFUSED,
     GROUP_IN_TROUBLE,
+    LIMITED_VIEW,
 
     UNKNOWN_GROUP,
     NO_MEMBER,

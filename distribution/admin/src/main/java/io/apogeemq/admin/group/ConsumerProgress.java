@@ -7,6 +7,7 @@ import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.admin.census.BrokerBacklog;
 import io.apogeemq.admin.census.GroupSummaries;
+import io.apogeemq.admin.census.VisibleNames;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.lag.GroupRoutes;
 import io.apogeemq.admin.lag.MissingGroup;
@@ -166,7 +167,10 @@ public final class ConsumerProgress {
     private static void runOverview(Invocation call) {
         Groups groups = call.admin().groups();
         List<GroupOverview.Row> rows = new ArrayList<>();
-        Set<String> names = groups.names();
+        Set<String> names =
+                VisibleNames.areLimited(call.admin())
+                        ? VisibleNames.groups(call.admin(), call.fanout())
+                        : groups.names();
         boolean isNarrowed = call.arguments().has("topicName") || call.arguments().has("cluster");
         List<BrokerBacklog> brokers =
                 isNarrowed

@@ -4,6 +4,7 @@ import io.apogeemq.admin.Command;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
+import io.apogeemq.admin.operation.GroupEdit;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.remoting.json.JsonBody;
@@ -33,9 +34,7 @@ public final class GetConsumerConfig {
         String group = call.arguments().require("groupName");
         SortedMap<String, SubscriptionGroupConfig> configs = new TreeMap<>();
         for (BrokerNode broker : call.admin().cluster().masters()) {
-            call.admin()
-                    .groups()
-                    .config(broker.address(), group)
+            GroupEdit.present(call.admin(), broker.address(), group)
                     .ifPresent(it -> configs.put(broker.cluster() + ":" + broker.brokerName(), it));
         }
         if (configs.isEmpty()) {

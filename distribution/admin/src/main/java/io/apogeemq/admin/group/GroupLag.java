@@ -96,7 +96,10 @@ record GroupLag(
     }
 
     private void printTotal(PrintStream out, Lag total) {
-        out.println(String.format(Locale.ROOT, "Consume TPS: %.2f", report.consumeTps()));
+        out.println(String.format(Locale.ROOT, "Consume TPS: %.2f", LagText.finishedTps(report)));
+        if (LagText.tellsFinished(report)) {
+            out.println(String.format(Locale.ROOT, "Delivered TPS: %.2f", report.consumeTps()));
+        }
         out.println("Consume Diff Total: " + report.totalByOffsets().behind());
         out.println("Consume Inflight Total: " + report.totalByOffsets().inFlight());
         out.println("Ready: " + total.ready());
@@ -141,7 +144,8 @@ record GroupLag(
     public void write(JsonOut out) {
         Lag total = report.total();
         out.beginObject()
-                .member("consumeTps", report.consumeTps())
+                .member("consumeTps", LagText.finishedTps(report))
+                .member("deliveredTps", report.consumeTps())
                 .member("diffTotal", report.totalByOffsets().behind())
                 .member("groupName", group);
         LagText.writeTotal(out, total, hasRetries ? total.waitingRetries() : OptionalLong.empty());

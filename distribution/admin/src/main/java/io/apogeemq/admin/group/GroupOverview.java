@@ -81,7 +81,8 @@ record GroupOverview(@Wire.Name("groups") List<Row> rows) implements BoundBody {
         @Override
         public void write(JsonOut out) {
             out.beginObject()
-                    .member("consumeTps", report.consumeTps())
+                    .member("consumeTps", LagText.finishedTps(report))
+                    .member("deliveredTps", report.consumeTps())
                     .member("count", members)
                     .member("diffTotal", report.totalByOffsets().behind())
                     .member("groupName", group)
@@ -103,7 +104,10 @@ record GroupOverview(@Wire.Name("groups") List<Row> rows) implements BoundBody {
                 .column("#Version", 24, Row::version)
                 .column("#Type", 5, Row::type)
                 .column("#Model", 14, Row::model)
-                .column("#TPS", 5, it -> String.format(Locale.ROOT, "%.0f", it.report.consumeTps()))
+                .column(
+                        "#TPS",
+                        5,
+                        it -> String.format(Locale.ROOT, "%.0f", LagText.finishedTps(it.report)))
                 .column("#Diff Total", 11, it -> it.report.totalByOffsets().behind())
                 .column("#Retries", 8, it -> LagText.count(it.waitingRetries()))
                 .column("#Oldest", 7, it -> LagText.time(it.report.total().oldestAgeMillis()))

@@ -2,6 +2,9 @@ package io.apogeemq.admin.group;
 
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.lag.Lag;
+import io.apogeemq.remoting.protocol.lag.LagReport;
+import io.apogeemq.remoting.protocol.lag.Throughput;
+import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.OptionalLong;
@@ -56,5 +59,18 @@ final class LagText {
         if (millis.orElse(Lag.NEVER) != Lag.NEVER) {
             out.member(name, millis.getAsLong());
         }
+    }
+
+    /** Deliveries also count repeats, and what waits in the members' buffers. They stand in only if nothing else is known. */
+    static double finishedTps(LagReport report) {
+        return tellsFinished(report)
+                ? Throughput.of(report.topics()).orElseThrow().consumedTps()
+                : report.consumeTps();
+    }
+
+    /** Apache's brokers do not, and broadcasting members commit nothing. */
+    static boolean tellsFinished(LagReport report) {
+        return Throughput.of(report.topics()).isPresent()
+                && report.topics().stream().noneMatch(TopicLag::isBroadcasting);
     }
 }

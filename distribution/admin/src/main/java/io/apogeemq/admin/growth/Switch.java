@@ -92,6 +92,7 @@ final class Switch implements Operation {
                                         .formatted(session.routeWaitWords())
                                 : "no send is refused, but keys change their queues and lose their order (see --keepOrder)",
                         "consumers rebalance, and may get some messages again",
+                        "until the old brokers are gone, about half of a group's members may hold only drained queues",
                         "stopped broadcasting consumers can't be seen, and skip what arrives at the target before their next start"));
     }
 

@@ -19,7 +19,7 @@ public record MissingGroup(BrokerNode broker, String group) {
      */
     public static Predicate<String> refusedAt(
             AdminClient admin, String address, Predicate<String> hasMembers) {
-        return Asked.of(address, () -> admin.cluster().brokerConfig(address))
+        return Asked.of(address, () -> admin.cluster().visibleConfig(address))
                 .answer()
                 .map(it -> it.get("autoCreateSubscriptionGroup"))
                 .<Predicate<String>>map(creates -> group -> !Boolean.parseBoolean(creates))

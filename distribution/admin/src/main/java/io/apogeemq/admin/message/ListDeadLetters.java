@@ -1,9 +1,12 @@
 package io.apogeemq.admin.message;
 
 import io.apogeemq.admin.Command;
+import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
+import io.apogeemq.admin.census.VisibleNames;
+import io.apogeemq.admin.group.GroupTable;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.admin.output.message.ReadMessage;
@@ -13,10 +16,12 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.LetterQueue;
 import io.apogeemq.remoting.protocol.redrive.LetterState;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -102,14 +107,44 @@ public final class ListDeadLetters {
     }
 
     private static void listGroups(Invocation call) {
-        List<DeadLetterCount> groups = call.admin().deadLetters().groups();
         Map<String, Long> open = new HashMap<>();
-        groups.forEach(group -> open(call, group).ifPresent(it -> open.put(group.group(), it)));
+        List<DeadLetterCount> groups =
+                VisibleNames.areLimited(call.admin())
+                        ? ownGroups(call, open)
+                        : allGroups(call, open);
         call.answerMembers(
                 json ->
                         json.objects(
                                 "groups", groups.stream().map(it -> jsonOf(it, open)).toList()),
                 out -> printGroups(out, groups, open));
+    }
+
+    private static List<DeadLetterCount> allGroups(Invocation call, Map<String, Long> open) {
+        List<DeadLetterCount> groups = call.admin().deadLetters().groups();
+        groups.forEach(group -> open(call, group).ifPresent(it -> open.put(group.group(), it)));
+        return groups;
+    }
+
+    /** The list of groups needs no right on their dead-letter topics. */
+    private static List<DeadLetterCount> ownGroups(Invocation call, Map<String, Long> open) {
+        GroupTable table = GroupTable.ask(call, call.admin().cluster().brokers(), Map.of());
+        if (!table.problems().isEmpty()) {
+            throw new CommandFailed(String.join("; ", table.problems()));
+        }
+        List<DeadLetterCount> groups = new ArrayList<>();
+        for (GroupSummary group : table.groups()) {
+            var letters = group.deadLetters();
+            if (letters.count() > 0) {
+                groups.add(
+                        new DeadLetterCount(
+                                group.group(),
+                                letters.count(),
+                                letters.oldestMillis(),
+                                letters.newestMillis()));
+                open.put(group.group(), letters.open());
+            }
+        }
+        return groups;
     }
 
     private static void printGroups(

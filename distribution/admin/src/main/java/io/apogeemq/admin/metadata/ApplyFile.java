@@ -102,7 +102,7 @@ public final class ApplyFile {
 
     ApplyPlan plan(AdminClient admin, List<ReplicaSet> sets, String signer) {
         for (ReplicaSet set : sets) {
-            if (admin.cluster().brokerStatus(set.address()).containsKey(StatusKeys.STANDBY_OF)) {
+            if (admin.cluster().visibleStatus(set.address()).containsKey(StatusKeys.STANDBY_OF)) {
                 throw new MqException(
                         ErrorCategory.CALLER,
                         set.name()

@@ -42,7 +42,7 @@ record Metadata(
     /** What users have on a broker, with retry and dead-letter topics. */
     static Metadata of(AdminClient admin, String address) {
         requireNoPlan(plans(admin, address));
-        return asItIs(admin, address);
+        return asItIs(admin, address, admin.cluster().contents(address));
     }
 
     static List<GrowthPlan> plans(AdminClient admin, String address) {
@@ -50,8 +50,7 @@ record Metadata(
     }
 
     /** Also with the temporary settings of topics that grow or move. */
-    static Metadata asItIs(AdminClient admin, String address) {
-        BrokerContents broker = admin.cluster().contents(address);
+    static Metadata asItIs(AdminClient admin, String address, BrokerContents broker) {
         Set<String> reserved = broker.systemTopics();
         SortedMap<String, TopicConfig> topics = new TreeMap<>(broker.topics());
         topics.keySet().removeIf(name -> reserved.contains(name) || TopicName.isSystem(name));

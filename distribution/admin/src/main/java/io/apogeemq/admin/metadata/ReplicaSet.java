@@ -7,10 +7,13 @@ import io.apogeemq.admin.operation.Placement;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerContents;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.TopicConfig;
+import io.apogeemq.remoting.protocol.admin.SettingRows;
+import io.apogeemq.remoting.protocol.guard.OnlyVisible;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -104,27 +107,34 @@ record ReplicaSet(
     }
 
     static ReplicaSet of(AdminClient admin, String name, String address, List<String> slaves) {
-        Map<String, String> config = admin.cluster().brokerConfig(address);
+        Map<String, String> config = admin.cluster().visibleConfig(address);
+        Map<String, String> status = admin.cluster().visibleStatus(address);
+        BrokerContents broker = admin.cluster().contents(address).visible();
         Map<String, String> plans = new HashMap<>();
         Metadata.plans(admin, address).forEach(it -> plans.put(it.topic(), it.command()));
         return new ReplicaSet(
                 name,
                 address,
-                Metadata.asItIs(admin, address),
-                admin.cluster().contents(address).systemTopics(),
+                Metadata.asItIs(admin, address, broker),
+                broker.systemTopics(),
                 Map.copyOf(plans),
                 Placement.takesTopics(admin, address),
                 fileReservedTime(config),
                 !config.getOrDefault("archiveLocation", "").isEmpty(),
                 slaves,
                 config,
-                admin.cluster().storedSettings(address));
+                SettingRows.stored(status));
     }
 
     private static Duration fileReservedTime(Map<String, String> config) {
         List<String> words = List.of("fileReservedTime=" + config.get("fileReservedTime"));
         return RetentionKeys.read(BrokerConfigKeys.SCHEMA.resolver().words(words).resolve())
                 .fileReservedTime();
+    }
+
+    /** Whether the user sees only its own topics and groups, and few settings. */
+    boolean isPart() {
+        return OnlyVisible.isPart(config);
     }
 
     Optional<TopicConfig> topic(String topic) {

@@ -1,5 +1,6 @@
 package io.apogeemq.admin.metadata;
 
+import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.operation.SettingValue;
 import io.apogeemq.broker.config.RetentionKeys;
@@ -36,6 +37,10 @@ final class SettingsPlan {
         this.admin = admin;
         this.set = set;
         this.notes = notes;
+        if (set.isPart() && !declared.isEmpty()) {
+            throw new CommandFailed(
+                    "the file has settings, which need Get and Update on the cluster; leave them to an administrator");
+        }
         declared.forEach(it -> plan(set.address(), set.config(), set.stored(), it));
         for (String slave : declared.isEmpty() ? List.<String>of() : set.slaves()) {
             if (set.stored().isEmpty() || isOfOlderRelease(slave)) {

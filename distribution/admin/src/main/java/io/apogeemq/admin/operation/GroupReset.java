@@ -103,7 +103,7 @@ public final class GroupReset {
             lag.queues().forEach(it -> committed.put(it.queueId(), it.progress().consumerOffset()));
         }
 
-        String setting = admin.cluster().brokerConfig(address).get("useServerSideResetOffset");
+        String setting = admin.cluster().visibleConfig(address).get("useServerSideResetOffset");
         return new Offsets(
                 contents.queues(reset.topic()), committed, Boolean.parseBoolean(setting));
     }

@@ -56,7 +56,7 @@ public final class Placement {
             int perm =
                     Integer.parseInt(
                             admin.cluster()
-                                    .brokerConfig(address)
+                                    .visibleConfig(address)
                                     .getOrDefault("brokerPermission", "6"));
             return QueuePermission.isReadable(perm)
                     && QueuePermission.isWritable(perm)

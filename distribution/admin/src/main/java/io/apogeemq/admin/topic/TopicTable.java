@@ -39,6 +39,8 @@ final class TopicTable {
     /** A topic on one replica set. */
     private record Part(TopicSummary summary, Optional<Duration> retention) {}
 
+    private record Bytes(long stored, double perSecond) {}
+
     static void print(Invocation call) {
         List<BrokerNode> brokers = call.admin().cluster().brokers();
         var system = new SystemTopics(brokers);
@@ -104,6 +106,14 @@ final class TopicTable {
                         it -> it.isCounted ? String.format(Locale.ROOT, "%.2f", it.inTps) : UNKNOWN)
                 .column("#Retention", 0, it -> it.retention.map(TopicTable::text).orElse(UNKNOWN))
                 .column("#Groups", 0, it -> it.groups.map(TopicTable::names).orElse(UNKNOWN))
+                .column("#Bytes", 0, it -> it.bytes.map(sum -> "~" + sum.stored).orElse(UNKNOWN))
+                .column(
+                        "#InBytes/s",
+                        0,
+                        it ->
+                                it.bytes
+                                        .map(sum -> Long.toString(Math.round(sum.perSecond)))
+                                        .orElse(UNKNOWN))
                 .print(out);
     }
 
@@ -130,7 +140,8 @@ final class TopicTable {
             long messages,
             double inTps,
             Optional<Duration> retention,
-            Optional<SortedSet<String>> groups)
+            Optional<SortedSet<String>> groups,
+            Optional<Bytes> bytes)
             implements JsonBody {
 
         static Row of(List<Part> all, Optional<SortedSet<String>> groups) {
@@ -148,7 +159,14 @@ final class TopicTable {
                     parts.stream()
                             .flatMap(it -> it.retention.stream())
                             .min(Comparator.naturalOrder()),
-                    groups);
+                    groups,
+                    Optional.of(
+                                    new Bytes(
+                                            sets.stream().mapToLong(TopicSummary::bytes).sum(),
+                                            sets.stream()
+                                                    .mapToDouble(TopicSummary::putBytesPerSecond)
+                                                    .sum()))
+                            .filter(any -> sets.stream().allMatch(TopicSummary::hasBytes)));
         }
 
         @Override
@@ -160,6 +178,8 @@ final class TopicTable {
             if (isCounted) {
                 json.member("messages", messages).member("inTps", inTps);
             }
+            bytes.ifPresent(
+                    it -> json.member("bytes", it.stored).member("inBytesPerSecond", it.perSecond));
             retention.ifPresent(it -> json.member("retentionSeconds", it.toSeconds()));
             groups.ifPresent(it -> json.strings("groups", it));
             json.endObject();

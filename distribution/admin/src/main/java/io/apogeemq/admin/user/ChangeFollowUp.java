@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
 /** What follows the change of a user: the context gets its new password, and servers that lack the change are named. */
@@ -90,7 +89,7 @@ public final class ChangeFollowUp {
             return;
         }
         try {
-            withSecret(ConfigFile.read(file), secret).write(file);
+            Context.withSecret(ConfigFile.read(file), secret).write(file);
             call.warn(
                     "'" + file + "' has the new password now. Change secretKey in its copies too.");
         } catch (IOException | MqException e) {
@@ -111,16 +110,6 @@ public final class ChangeFollowUp {
                 .orElse(List.of())
                 .stream()
                 .anyMatch(it -> it.address().equals(master) && context.mayMean(it.cluster()));
-    }
-
-    /** In a file of credentials, only single quotes protect every character. */
-    private static ConfigFile withSecret(ConfigFile file, Secret secret) {
-        String line = "secretKey='" + secret.reveal().replace("'", "''") + "'";
-        return ConfigFile.parse(
-                file.name(),
-                file.with("secretKey", "")
-                        .text()
-                        .replaceAll("(?m)^secretKey\\b.*", Matcher.quoteReplacement(line)));
     }
 
     private void awaitServers(AdminClient admin, Inspections inspections) {

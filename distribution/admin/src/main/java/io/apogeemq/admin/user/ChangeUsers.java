@@ -6,11 +6,13 @@ import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.operation.IfMissing;
+import io.apogeemq.admin.operation.OldPasswordUse;
 import io.apogeemq.admin.operation.UserEdit;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
 import io.apogeemq.common.access.UserType;
 import io.apogeemq.remoting.protocol.user.UserInfo;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.apache.commons.cli.Options;
@@ -37,11 +39,14 @@ public final class ChangeUsers {
                 .value("t", "userType", "Normal or Super")
                 .value("s", "userStatus", "enable or disable")
                 .flag(null, "rotate", "keep the present password valid beside the new one")
-                .flag(null, "finishRotation", "end the previous password")
+                .flag(null, "finishRotation", "end the previous password at once")
+                .flag(null, "finishWhenUnused", "end it only if no client uses it any more")
+                .value("wait", "seconds to wait for that (default: 0)")
+                .value("quiet", "seconds for which no client may have used it (default: 60)")
                 .examples(
                         "-c DefaultCluster -u billing -s disable",
                         "-c DefaultCluster -u billing --rotate --passwordFile new.secret",
-                        "-c DefaultCluster -u billing --finishRotation")
+                        "-c DefaultCluster -u billing --finishWhenUnused --wait 600")
                 .runs(ChangeUsers::update);
     }
 
@@ -77,18 +82,40 @@ public final class ChangeUsers {
     private static void update(Invocation call) {
         String name = nameIn(call);
         UserEdit change = changeOf(call, name);
+        var rotations = new Rotations(call, name);
+        boolean isCareful = call.arguments().has("finishWhenUnused");
+        if (isCareful) {
+            rotations.awaitUnused();
+        }
+        // Afterwards the brokers have forgotten them.
+        List<String> lockedOut =
+                change.rotation() == UserEdit.Rotation.FINISH && !isCareful
+                        ? rotations.tryAsk().map(OldPasswordUse::clients).orElse(List.of())
+                        : List.of();
+        var followUp = new ChangeFollowUp(call, name, change.password());
         UserOptions.changeEach(
                 call,
                 change.mayRevoke() ? IfMissing.GO_ON : IfMissing.REFUSE,
                 "update user",
                 name,
                 address -> change.apply(call.admin().users(), address),
-                new ChangeFollowUp(call, name, change.password())::run);
+                master -> {
+                    lockedOut.forEach(
+                            it -> call.warn("locked out, because it used the old password: " + it));
+                    if (change.rotation() == UserEdit.Rotation.START) {
+                        rotations.beginWatch();
+                    }
+                    followUp.run(master);
+                });
     }
 
     private static UserEdit changeOf(Invocation call, String name) {
         boolean starts = call.arguments().has("rotate");
-        boolean finishes = call.arguments().has("finishRotation");
+        boolean isCareful = call.arguments().has("finishWhenUnused");
+        boolean finishes = call.arguments().has("finishRotation") || isCareful;
+        if (!isCareful && (call.arguments().has("wait") || call.arguments().has("quiet"))) {
+            throw new UsageProblem("--wait and --quiet need --finishWhenUnused");
+        }
         var edit =
                 new UserEdit(
                         name,
@@ -102,7 +129,8 @@ public final class ChangeUsers {
         if (!edit.isConsistent() || (starts && finishes)) {
             throw new UsageProblem(
                     finishes
-                            ? "--finishRotation can't be combined with another change"
+                            ? (isCareful ? "--finishWhenUnused" : "--finishRotation")
+                                    + " can't be combined with another change"
                             : "--rotate needs the new password, and no other change");
         }
         if (edit.isEmpty()) {

@@ -11,10 +11,10 @@ import java.util.Optional;
 import org.apache.commons.cli.OptionGroup;
 
 /** The ways to give a password. A file keeps it out of the list of processes, and the history of the shell. */
-final class PasswordOptions {
+public final class PasswordOptions {
     private PasswordOptions() {}
 
-    static OptionGroup group(boolean isRequired) {
+    public static OptionGroup group(boolean isRequired) {
         OptionGroup group =
                 OptionTexts.atMostOneOf(
                         OptionTexts.value(
@@ -28,7 +28,7 @@ final class PasswordOptions {
         return group;
     }
 
-    static Optional<Secret> read(Invocation call) {
+    public static Optional<Secret> read(Invocation call) {
         Optional<Secret> password =
                 UserOptions.optional(call, "password", Secret::of)
                         .or(

@@ -69,13 +69,26 @@ public final class ShowUsers {
             return;
         }
         String name = call.arguments().require("username");
-        Users users = call.admin().users();
-        if (!show(
-                call,
-                "user",
-                address -> users.find(address, name).stream().toList(),
-                ShowUsers::userTable)) {
+        List<UserInfo> found = new ArrayList<>();
+        Function<String, List<UserInfo>> fetch =
+                address -> {
+                    List<UserInfo> user =
+                            call.admin().users().find(address, name).stream().toList();
+                    found.addAll(user);
+                    return user;
+                };
+        if (!show(call, "user", fetch, ShowUsers::userTable)) {
             throw new CommandFailed("there is no user '" + name + "'");
+        }
+        if (found.stream().anyMatch(UserInfo::isRotating)) {
+            new Rotations(call, name)
+                    .tryAsk()
+                    .ifPresent(
+                            it ->
+                                    call.warn(
+                                            it.isUnused()
+                                                    ? "no client has used the old password in the last minute"
+                                                    : it.obstacle()));
         }
     }
 

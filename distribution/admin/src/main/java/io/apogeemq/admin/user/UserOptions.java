@@ -15,11 +15,11 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** What the commands about users share. */
-final class UserOptions {
+public final class UserOptions {
     private UserOptions() {}
 
     /** Parses an option here, so that a mistake is reported before any broker is changed. */
-    static <T> T required(Invocation call, String option, Function<String, T> parser) {
+    public static <T> T required(Invocation call, String option, Function<String, T> parser) {
         String text = call.arguments().require(option);
         try {
             return parser.apply(text);

@@ -71,9 +71,10 @@ class StatusScreenTest {
                                 sets,
                                 List.of(),
                                 List.of()),
+                        false,
                         new Diagnosis(List.of(), 0, List.of(), List.of()));
         var text = new ByteArrayOutputStream();
-        new StatusScreen(health, new GroupTable(List.of(), List.of()))
+        new StatusScreen(health, new GroupTable(List.of(), List.of()), 0)
                 .print(new PrintStream(text, true, StandardCharsets.UTF_8));
         return text.toString(StandardCharsets.UTF_8).lines().toList();
     }

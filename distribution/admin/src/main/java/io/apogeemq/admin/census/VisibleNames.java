@@ -1,0 +1,63 @@
+package io.apogeemq.admin.census;
+
+import io.apogeemq.admin.fanout.Fanout;
+import io.apogeemq.admin.finding.Asked;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.admin.BrokerContents;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.client.admin.Inspections;
+import io.apogeemq.common.group.GroupName;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** The NameServers list all topics to everybody. A tool that asks about each of them leaves out those of other teams. */
+public final class VisibleNames {
+    private VisibleNames() {}
+
+    /** Whether the user lacks Get on the cluster, as the first broker that answers tells. */
+    public static boolean areLimited(AdminClient admin) {
+        return areLimited(admin, admin.cluster().brokers());
+    }
+
+    public static boolean areLimited(AdminClient admin, List<BrokerNode> brokers) {
+        var inspections = new Inspections(admin.connections(), Asked.TIMEOUT);
+        for (BrokerNode broker : brokers) {
+            var identity = Asked.of(broker.address(), () -> inspections.identity(broker.address()));
+            if (!identity.isSilent()) {
+                return identity.answer().filter(it -> it.isLimited()).isPresent();
+            }
+        }
+        return false;
+    }
+
+    /** The topics in the routes on which a limited user has a right. */
+    public static SortedSet<String> topics(AdminClient admin, Fanout fanout) {
+        SortedSet<String> names = ofAllSets(admin, fanout, it -> it.topics().keySet());
+        names.retainAll(admin.topics().names());
+        return names;
+    }
+
+    /** The groups on which a limited user has a right. */
+    public static SortedSet<String> groups(AdminClient admin, Fanout fanout) {
+        SortedSet<String> names = ofAllSets(admin, fanout, it -> it.groups().keySet());
+        names.removeIf(GroupName::isSystem);
+        return names;
+    }
+
+    private static SortedSet<String> ofAllSets(
+            AdminClient admin, Fanout fanout, Function<BrokerContents, Set<String>> read) {
+        Map<String, String> bySet = new TreeMap<>();
+        admin.cluster().brokers().forEach(it -> bySet.putIfAbsent(it.brokerName(), it.address()));
+        SortedSet<String> names = new TreeSet<>();
+        fanout.each(
+                        List.copyOf(bySet.values()),
+                        it -> read.apply(admin.cluster().contents(it).visible()))
+                .forEach(names::addAll);
+        return names;
+    }
+}
