@@ -88,7 +88,9 @@
       <dt><kbd>g</kbd> <kbd>m</kbd></dt><dd>${ui.t("nav.messages")}</dd>
       <dt><kbd>g</kbd> <kbd>c</kbd></dt><dd>${ui.t("nav.groups")}</dd>
       <dt><kbd>g</kbd> <kbd>d</kbd></dt><dd>${ui.t("nav.dlq")}</dd>
-      <dt><kbd>g</kbd> <kbd>b</kbd></dt><dd>${ui.t("nav.brokers")}</dd>
+      @if(ui.visitor().mayOpen("brokers"))
+        <dt><kbd>g</kbd> <kbd>b</kbd></dt><dd>${ui.t("nav.brokers")}</dd>
+      @endif
       <dt><kbd>?</kbd></dt><dd>${ui.t("frame.keys")}</dd>
     </dl>
     <div class="actions"><button class="button">${ui.t("frame.close")}</button></div>

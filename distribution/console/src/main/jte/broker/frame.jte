@@ -9,8 +9,10 @@
 @template.layout(ui = ui, title = name, parent = "brokers", content = @`
   <nav class="tabs" aria-label="${name}">
     @template.ui.tab(href = home.url(), text = ui.t("broker.members"), current = path.equals(home.path()))
-    @template.ui.tab(href = home.slash("status").url(), text = ui.t("broker.status"), current = path.equals(home.slash("status").path()))
-    @template.ui.tab(href = home.slash("settings").url(), text = ui.t("broker.settings"), current = path.equals(home.slash("settings").path()))
+    @if(ui.visitor().mayOpen("brokers"))
+      @template.ui.tab(href = home.slash("status").url(), text = ui.t("broker.status"), current = path.equals(home.slash("status").path()))
+      @template.ui.tab(href = home.slash("settings").url(), text = ui.t("broker.settings"), current = path.equals(home.slash("settings").path()))
+    @endif
   </nav>
   ${content}
 `)

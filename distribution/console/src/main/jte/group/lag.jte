@@ -7,6 +7,9 @@
 !{GroupRow row = view.group();}
 !{Link home = Link.group(row.group());}
 !{var page = view.queues();}
+<%-- The checks call a lag a problem only when it has lasted, and so does this page. --%>
+!{boolean isLosing = view.fallingBehind() && !row.symptoms().isEmpty();}
+!{boolean hasOwners = page.items().stream().anyMatch(it -> it.member().isPresent());}
 !{long largest = Math.max(1, page.items().stream().mapToLong(GroupPages.Queue::lag).max().orElse(0));}
 @template.group.frame(ui = ui, group = row.group(), tab = "lag", badges = @`
   <span id="state" data-live="3">@template.group.state(ui = ui, row = row)
@@ -17,10 +20,10 @@
 `, actions = @`
   @template.group.pause(ui = ui, view = view)
 `, content = @`
-  <div id="figures" data-live="3">
+  <div id="figures" data-live="3" data-symptoms="${row.symptoms().toString()}">
     @template.ui.problems(ui = ui, problems = view.problems())
     <div class="stats">
-      @template.ui.stat(label = ui.t("group.lag"), value = ui.number(row.lag()) + ui.orMore(view.problems()), note = row.lag() == 0 ? "" : view.fallingBehind() ? ui.t("group.notCatchingUp") : view.catchUpMillis().orElse(-1) == 0 ? ui.t("group.keepingUp") : view.catchUpMillis().isPresent() ? ui.t("group.catchUp", ui.duration(view.catchUpMillis())) : "", tone = view.fallingBehind() ? "warn" : "")
+      @template.ui.stat(label = ui.t("group.lag"), value = ui.number(row.lag()) + ui.orMore(view.problems()), note = row.lag() == 0 ? "" : view.fallingBehind() ? ui.t(isLosing ? "group.notCatchingUp" : "group.notShrinking") : view.catchUpMillis().orElse(-1) == 0 ? ui.t("group.keepingUp") : view.catchUpMillis().isPresent() ? ui.t("group.catchUp", ui.duration(view.catchUpMillis())) : "", tone = isLosing ? "warn" : "")
       @template.ui.stat(label = ui.t("group.age"), value = row.lag() > 0 ? ui.duration(row.oldestAgeMillis()) : Ui.UNKNOWN)
       @template.ui.stat(label = ui.t("group.rate"), value = ui.rate(row.consumedTps()), note = ui.t("group.rate.window"), href = home.slash("charts").url())
       @template.ui.stat(label = ui.t("group.members"), value = ui.number(row.members()), href = home.slash("members").url())
@@ -34,7 +37,7 @@
   <section class="card">
     <div class="card-head">
       <h2>${ui.t("group.explanation")}</h2>
-      <button class="button small" type="button" hx-get="${home.slash("explanation").url()}" hx-trigger="load, click" hx-target="#explanation" hx-disabled-elt="this">${ui.t("group.explanation.again")}</button>
+      <button class="button small" id="explain" type="button" hx-get="${home.slash("explanation").url()}" hx-trigger="load, click" hx-target="#explanation" hx-disabled-elt="this">${ui.t("group.explanation.again")}</button>
     </div>
     <div id="explanation" aria-live="polite"><p class="unchecked">${ui.t("group.explanation.running")}</p></div>
   </section>
@@ -75,6 +78,7 @@
         <thead><tr>
           @template.ui.sortable(ui = ui, page = page, column = "queue", text = ui.t("message.topic"))
           <th scope="col">${ui.t("message.queue")}</th>
+          @if(hasOwners)<th scope="col">${ui.t("group.member")}</th>@endif
           @template.ui.sortable(ui = ui, page = page, column = "lag", text = ui.t("group.lag"), numeric = true)
           @template.ui.sortable(ui = ui, page = page, column = "age", text = ui.t("group.age"), numeric = true)
           <th scope="col" class="num">${ui.t("group.brokerOffset")}</th>
@@ -90,7 +94,8 @@
                 @if(queue.popping())@template.ui.badge(tone = "info", text = "POP")@endif
                 @if(queue.paused())@template.ui.badge(tone = "warn", text = ui.t("group.state.PAUSED"))@endif
               </th>
-              <td class="name muted">${queue.brokerName()} / ${queue.queueId()}</td>
+              <td class="name"><a href="${Link.queue(queue.topic(), queue.brokerName(), queue.queueId()).with("offset", queue.consumerOffset()).url()}">${queue.brokerName()} / ${queue.queueId()}</a></td>
+              @if(hasOwners)<td class="mono muted wrap">${queue.member().orElse(Ui.UNKNOWN)}</td>@endif
               <td class="num"><span class="gauge">${ui.number(queue.lag())}<progress value="${queue.lag()}" max="${largest}" aria-hidden="true"></progress></span></td>
               <td class="num">${queue.lag() > 0 ? ui.duration(queue.oldestAgeMillis()) : ""}</td>
               <td class="num">${ui.number(queue.brokerOffset())}</td>

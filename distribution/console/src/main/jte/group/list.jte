@@ -27,7 +27,7 @@
       @if(page.total() == 0 && !view.problems().isEmpty())
         @template.ui.unlisted(ui = ui)
       @elseif(page.total() == 0)
-        @template.ui.empty(title = ui.t(input.q().isBlank() && input.show() == GroupListPage.Show.ALL ? "group.none" : "group.noMatch"))
+        @template.ui.empty(title = ui.t(input.q().isBlank() && input.show() == GroupListPage.Show.ALL ? (ui.visitor().isLimited() ? "group.noneOwn" : "group.none") : "group.noMatch"))
       @else
         <div class="table-wrap"><table aria-label="${ui.t("nav.groups")}">
           <thead><tr>

@@ -14,8 +14,10 @@
     @template.message.field(name = "tag", label = ui.t("message.tag"), value = input.tag(), example = "A || B")
     @template.message.field(name = "from", label = ui.t("message.from"), value = input.from(), example = "-15m")
     @template.message.field(name = "to", label = ui.t("message.to"), value = input.to(), example = "2026-11-22 08:00")
+    <span class="break"></span>
+    @template.message.field(name = "queue", label = ui.t("message.queue"), value = input.queue(), example = "broker-a/0")
+    @template.message.field(name = "offset", label = ui.t("message.upToOffset"), value = input.offset())
     @if(ui.policy().showsContent())
-      <span class="break"></span>
       @template.message.field(name = "text", label = ui.t("message.text"), value = input.text(), wide = true)
       <label class="field wide"><span>${ui.t("message.sql")}</span>
         <input class="mono" name="sql" value="${input.sql()}" placeholder="region = 'eu' AND amount > 100" autocomplete="off" spellcheck="false">

@@ -51,7 +51,7 @@
           @if(message.isParked())
             <dt>${ui.t("message.parkedIn")}</dt><dd class="muted">${message.topic()}</dd>
           @endif
-          <dt>${ui.t("message.queue")}</dt><dd><a href="${Link.broker(message.brokerName()).url()}">${message.brokerName()}</a> / ${message.queueId()}</dd>
+          <dt>${ui.t("message.queue")}</dt><dd>@template.ui.broker(ui = ui, name = message.brokerName()) / ${message.queueId()}</dd>
           <dt>${ui.t("message.offset")}</dt><dd>${ui.number(message.queueOffset())}</dd>
           <dt>${ui.t("message.logOffset")}</dt><dd>${ui.number(storage.commitLogOffset())}</dd>
           <dt>${ui.t("message.offsetId")}</dt><dd class="mono">${message.offsetMsgId()}</dd>

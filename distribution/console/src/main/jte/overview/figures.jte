@@ -16,9 +16,9 @@
       @template.ui.stat(label = ui.t(view.consumedTps().isPresent() ? "group.rate" : "frame.out"), value = ui.rate(view.consumedTps().orElse(view.outTps())), href = "/groups", note = ui.t("group.rate.window") + " · " + ui.t("overview.groups", view.groups()))
       @template.ui.stat(label = ui.t("overview.lag"), value = ui.number(view.lag()) + ui.orMore(view.problems()), href = "/groups", note = ui.t("overview.lag.note"))
       @template.ui.stat(label = ui.t("dlq.open"), value = ui.number(view.openDeadLetters()) + ui.orMore(view.problems()), href = "/dlq", note = ui.t("overview.deadLetters.note"), tone = view.openDeadLetters() > 0 ? "warn" : "")
-      @template.ui.stat(label = ui.t("overview.brokers"), value = (view.brokers() - view.brokersDown().size()) + " / " + view.brokers(), href = "/brokers", tone = view.brokersDown().isEmpty() ? "" : "bad", note = view.diskRatio().isPresent() ? ui.t("overview.disk", ui.percent(view.diskRatio().getAsDouble())) : "")
+      @template.ui.stat(label = ui.t("overview.brokers"), value = (view.brokers() - view.brokersDown().size()) + " / " + view.brokers(), href = ui.visitor().mayOpen("brokers") ? "/brokers" : "", tone = view.brokersDown().isEmpty() ? "" : "bad", note = view.diskRatio().isPresent() ? ui.t("overview.disk", ui.percent(view.diskRatio().getAsDouble())) : "")
     </div>
-    @if(!view.nodes().isEmpty())
+    @if(!view.nodes().isEmpty() && ui.visitor().mayOpen("brokers"))
       @template.overview.nodes(ui = ui, nodes = view.nodes(), change = view.nodeChange().orElse(null), zones = view.zones().orElse(null))
     @endif
   </div>
@@ -44,7 +44,7 @@
             <td class="num">${topic.inTps().isPresent() ? ui.rate(topic.inTps().getAsDouble()) : Ui.UNKNOWN}</td>
           </tr>
         @else
-          <tr><td colspan="3" class="muted"><a href="/topics">${ui.t("topic.none")}</a></td></tr>
+          <tr><td colspan="3" class="muted"><a href="/topics">${ui.t(ui.visitor().isLimited() ? "topic.noneOwn" : "topic.none")}</a></td></tr>
         @endfor
         </tbody>
       </table>

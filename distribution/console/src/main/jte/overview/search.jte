@@ -11,7 +11,9 @@
   @template.ui.problems(ui = ui, problems = view.problems())
   @template.overview.names(ui = ui, list = "topics", names = view.topics())
   @template.overview.names(ui = ui, list = "groups", names = view.groups())
-  @template.overview.names(ui = ui, list = "brokers", names = view.brokers())
+  @if(ui.visitor().mayOpen("brokers"))
+    @template.overview.names(ui = ui, list = "brokers", names = view.brokers())
+  @endif
   @if(!view.messages().isEmpty())
     @template.message.matches(ui = ui, matches = new SearchPages.Matches(view.messages(), Optional.empty(), List.of()), none = "")
   @elseif(!view.isEmpty() && !input.q().isBlank() && ui.policy().showsContent())

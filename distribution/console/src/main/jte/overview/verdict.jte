@@ -6,12 +6,12 @@
 @param Ui ui
 @param OverviewPage.Overview view
 <%-- The doctor can't see a broker that the NameServers have forgotten, so those come first. --%>
-!{Diagnosis diagnosis = view.diagnosis().orElse(null);}
+!{Diagnosis diagnosis = view.diagnosis().map(it -> it.diagnosis()).orElse(null);}
 !{Verdict verdict = diagnosis == null ? Verdict.INCOMPLETE : diagnosis.verdict();}
 !{boolean isDown = !view.brokersDown().isEmpty();}
 !{var nodesDown = view.nodes().stream().filter(it -> !it.up() && !it.down().isEmpty()).map(it -> it.name()).toList();}
 !{String tone = isDown ? "bad" : switch (verdict) { case HEALTHY -> "ok"; case INCOMPLETE -> "info"; case WARNING -> "warn"; case CRITICAL -> "bad"; };}
-<section class="card" id="verdict" data-live="${diagnosis == null ? 1 : 5}">
+<section class="card" id="verdict" data-live="${diagnosis == null || view.isExamining() ? 1 : 5}">
   <div class="verdict ${tone}">
     @template.ui.icon(name = tone)
     @if(!nodesDown.isEmpty())
@@ -19,10 +19,15 @@
     @elseif(isDown)
       <h2>${ui.t("overview.down", view.brokersDown().size())}</h2>
       @for(var broker : view.brokersDown().subList(0, Math.min(5, view.brokersDown().size())))
-        <a href="${Link.broker(broker.brokerName()).url()}">${broker.brokerName()} · ${broker.address()}</a>
+        @if(ui.visitor().mayOpen("brokers"))
+          <a href="${Link.broker(broker.brokerName()).url()}">${broker.brokerName()} · ${broker.address()}</a>
+        @endif
       @endfor
     @else
       <h2>${diagnosis == null ? ui.t("overview.examining") : verdict.text(ui.locale())}</h2>
+    @endif
+    @if(diagnosis != null)
+      <span class="muted" id="diagnosis-age">${ui.t("overview.examined", ui.fromNow(view.diagnosis().get().millis()))}</span>
     @endif
   </div>
   @if(diagnosis != null)

@@ -16,7 +16,9 @@
   <nav class="tabs" aria-label="${topic}">
     @template.ui.tab(href = home.url(), text = ui.t("topic.tab.queues"), current = tab.equals("queues"))
     @for(String name : List.of("charts", "messages", "tail", "lite", "consumers", "producers", "settings", "route"))
-      @template.ui.tab(href = home.slash(name).url(), text = ui.t("topic.tab." + name), current = tab.equals(name))
+      @if(ui.visitor().mayOpen(name))
+        @template.ui.tab(href = home.slash(name).url(), text = ui.t("topic.tab." + name), current = tab.equals(name))
+      @endif
     @endfor
   </nav>
   ${content}

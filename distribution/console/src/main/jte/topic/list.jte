@@ -25,7 +25,7 @@
       @if(view.topics().total() == 0 && !view.problems().isEmpty())
         @template.ui.unlisted(ui = ui)
       @elseif(view.topics().total() == 0 && input.q().isEmpty() && input.kind() == Topic.Kind.APPLICATION)
-        @template.ui.empty(title = ui.t("topic.none"), content = @`
+        @template.ui.empty(title = ui.t(ui.visitor().isLimited() ? "topic.noneOwn" : "topic.none"), content = @`
           <p>${ui.t("topic.none.hint")}</p>
         `)
       @elseif(view.topics().total() == 0)
@@ -38,6 +38,8 @@
               @template.ui.sortable(ui = ui, page = view.topics(), column = "name", text = ui.t("topic.name"))
               @template.ui.sortable(ui = ui, page = view.topics(), column = "messages", text = ui.t("topic.messages"), numeric = true)
               @template.ui.sortable(ui = ui, page = view.topics(), column = "in", text = ui.t("frame.in"), numeric = true)
+              @template.ui.sortable(ui = ui, page = view.topics(), column = "bytes", text = ui.t("topic.bytes"), numeric = true)
+              @template.ui.sortable(ui = ui, page = view.topics(), column = "inBytes", text = ui.t("topic.inBytes"), numeric = true)
               @template.ui.sortable(ui = ui, page = view.topics(), column = "queues", text = ui.t("topic.tab.queues"), numeric = true)
               <th scope="col" class="num">${ui.t("topic.retention")}</th>
                 <th scope="col" class="num">${ui.t("topic.replicaSets")}</th>
@@ -60,6 +62,8 @@
                 </th>
                 <td class="num">${ui.number(topic.messages()) + ui.orMore(view.problems())}</td>
                 <td class="num ${topic.inTps().orElse(0) > 0 ? "" : "muted"}">${topic.inTps().isPresent() ? ui.rate(topic.inTps().getAsDouble()) : Ui.UNKNOWN}</td>
+                <td class="num">${topic.bytes().isPresent() ? ui.bytes(topic.bytes().getAsLong()) + ui.orMore(view.problems()) : Ui.UNKNOWN}</td>
+                <td class="num ${topic.inBytesPerSecond().orElse(0) > 0 ? "" : "muted"}">${topic.inBytesPerSecond().isPresent() ? ui.bytes(Math.round(topic.inBytesPerSecond().getAsDouble())) : Ui.UNKNOWN}</td>
                 <td class="num">${topic.readQueues() == topic.writeQueues() ? ui.number(topic.writeQueues()) : ui.t("topic.readWrite", topic.readQueues(), topic.writeQueues())}</td>
                 <td class="num">${ui.period(view.retentions().of(topic.name()))}</td>
                   <td class="num">${topic.brokers()}</td>

@@ -8,8 +8,8 @@
   <div id="queues" data-live="5">
     @template.ui.problems(ui = ui, problems = view.problems())
     <div class="stats">
-      @template.ui.stat(label = ui.t("topic.messages"), value = ui.number(view.messages()) + ui.orMore(view.problems()), href = Link.topic(input.topic()).slash("messages").url())
-      @template.ui.stat(label = ui.t("topic.inLastMinute"), value = ui.rate(view.inTps()), href = Link.topic(input.topic()).slash("charts").url())
+      @template.ui.stat(label = ui.t("topic.messages"), value = ui.number(view.messages()) + ui.orMore(view.problems()), href = Link.topic(input.topic()).slash("messages").url(), note = view.bytes().isEmpty() ? "" : "≈ " + ui.bytes(view.bytes().getAsLong()))
+      @template.ui.stat(label = ui.t("topic.inLastMinute"), value = ui.rate(view.inTps()), href = Link.topic(input.topic()).slash("charts").url(), note = view.inBytesPerSecond().isEmpty() ? "" : ui.t("topic.bytesASecond", ui.bytes(Math.round(view.inBytesPerSecond().getAsDouble()))))
       @template.ui.stat(label = ui.t("topic.lastWrite"), value = view.lastWriteMillis() > 0 ? ui.fromNow(view.lastWriteMillis()) : Ui.UNKNOWN)
       @template.ui.stat(label = ui.t("topic.tab.queues"), value = ui.number(view.queues().total()))
       @template.ui.stat(label = ui.t("topic.retention"), value = ui.period(view.retentionMillis()), href = Link.topic(input.topic()).slash("settings").url())
@@ -30,8 +30,8 @@
           <tbody>
           @for(TopicPages.Queue queue : view.queues().items())
             <tr>
-              <th scope="row"><a href="${Link.broker(queue.brokerName()).url()}">${queue.brokerName()}</a></th>
-              <td class="num">${queue.queueId()}</td>
+              <th scope="row">@template.ui.broker(ui = ui, name = queue.brokerName())</th>
+              <td class="num"><a href="${Link.queue(input.topic(), queue.brokerName(), queue.queueId()).url()}">${queue.queueId()}</a></td>
               <td class="num">${ui.number(queue.minOffset())}</td>
               <td class="num">${ui.number(queue.maxOffset())}</td>
               <td class="num"><span class="gauge">${ui.number(queue.messages())}<progress value="${queue.messages()}" max="${Math.max(1, view.largestQueue())}" aria-hidden="true"></progress></span></td>

@@ -1,4 +1,3 @@
-@import io.apogeemq.console.frame.Link
 @import io.apogeemq.console.frame.Ui
 @import io.apogeemq.console.topic.TopicPages
 @param Ui ui
@@ -20,7 +19,7 @@
       <tbody>
       @for(TopicPages.Hop hop : view.brokers())
         <tr>
-          <th scope="row" class="name"><a href="${Link.broker(hop.brokerName()).url()}">${hop.brokerName()}</a><small>${hop.cluster()}</small></th>
+          <th scope="row" class="name">@template.ui.broker(ui = ui, name = hop.brokerName())<small>${hop.cluster()}</small></th>
           <td>
             @for(var member : hop.addresses().entrySet())
               <div><span class="mono">${member.getValue()}</span> <span class="muted">${member.getKey() == 0 ? ui.t("broker.master") : ui.t("broker.slave", member.getKey().toString())}</span></div>

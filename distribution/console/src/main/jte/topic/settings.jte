@@ -21,7 +21,7 @@
       <tbody>
       @for(TopicPages.Setting setting : view.brokers())
         <tr>
-          <th scope="row"><a href="${Link.broker(setting.brokerName()).url()}">${setting.brokerName()}</a></th>
+          <th scope="row">@template.ui.broker(ui = ui, name = setting.brokerName())</th>
           <td class="num">${ui.number(setting.readQueueNums())}</td>
           <td class="num">${ui.number(setting.writeQueueNums())}</td>
           <td class="mono">${setting.perm()}</td>

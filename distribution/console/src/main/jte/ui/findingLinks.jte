@@ -17,6 +17,8 @@
     <a href="${Link.to("messages", finding.text("offsetMsgId")).url()}">@template.ui.icon(name = "messages")${ui.t("group.blocker")}</a>
   @endif
   @for(FindingLink link : FindingLink.of(finding.kind(), about))
-    <a href="${link.link().url()}">@template.ui.icon(name = link.list())${link.text(ui)}</a>
+    @if(ui.visitor().mayOpen(link.list()))
+      <a href="${link.link().url()}">@template.ui.icon(name = link.list())${link.text(ui)}</a>
+    @endif
   @endfor
 </p>

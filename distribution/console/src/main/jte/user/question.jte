@@ -12,5 +12,8 @@
 @template.ui.dialog(ui = ui, id = id, title = ui.t("user." + id + ".title", user), action = Link.to("users", user).url(), submit = ui.t("user." + id), danger = !id.equals("enable"), content = @`
   <p>${ui.t("user." + id + ".hint")}</p>
   <input type="hidden" name="${name}" value="${value}">
+  @if(id.equals("finish"))
+    <label><input type="checkbox" name="whenUnused" value="true" checked> ${ui.t("user.finish.whenUnused")}</label>
+  @endif
   @template.change.partial(ui = ui, problems = problems)
 `)

@@ -16,6 +16,9 @@
   @endif
 `, content = @`
   @template.ui.problems(ui = ui, problems = view.user().problems())
+  @if(!view.user().oldPasswordClients().isEmpty())
+    @template.ui.notice(tone = "warn", content = @`${ui.t("user.oldPasswordClients", String.join("; ", view.user().oldPasswordClients()))}`)
+  @endif
   @for(UserPages.Variant variant : view.user().variants())
     !{String brokers = String.join(", ", variant.brokers());}
     @if(variant.user().isEmpty())

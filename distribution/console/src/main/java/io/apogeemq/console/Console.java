@@ -210,7 +210,7 @@ public final class Console implements AutoCloseable {
         all.script("edit.js");
         new TopicEdits(all, admin, roster);
         new TopicChanges(all, admin, roster, topics);
-        new TopicPages(all, admin, roster, groups, retentions);
+        new TopicPages(all, admin, roster, topics, groups, retentions);
         new BrokerPages(all, admin, brokers);
         new ServersPage(all, roster.survey());
         new UserPages(all, admin, roster);

@@ -50,7 +50,7 @@ final class MessagingPages {
         new SkipPages(site, admin);
         new ResetPages(site, admin, roster, groups);
 
-        new DeadLetterGroupsPage(site, admin, finder, groups);
+        new DeadLetterGroupsPage(site, admin, roster.fanout(), finder, groups);
         new DeadLetterPages(site, admin, roster, finder, groups);
 
         new TimerPages(site, admin, roster);

@@ -22,6 +22,8 @@ import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.transport.EventLoops;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -177,6 +179,17 @@ public final class ConsoleCluster implements AutoCloseable {
                         System.out,
                         Map.of("NAMESRV_ADDR", nameServers())),
                 line);
+    }
+
+    /** How many requests the brokers have answered. */
+    public long requestsServed() {
+        List<MetricSnapshot> metrics = new ArrayList<>();
+        brokers.values().forEach(it -> it.metrics().collect(metrics::add));
+        return metrics.stream()
+                .filter(it -> it.getMetadata().getName().startsWith("rocketmq_rpc_latency"))
+                .flatMap(it -> ((HistogramSnapshot) it).getDataPoints().stream())
+                .mapToLong(it -> it.getCount())
+                .sum();
     }
 
     public void stopBroker(String name) {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.console.frame.Policy;
@@ -15,6 +17,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.http.HttpLimits;
 import io.apogeemq.http.HttpServer;
 import io.apogeemq.http.Routes.Route;
+import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -58,6 +61,61 @@ class MessagingRoutesTest {
     static void stop() {
         traffic.close();
         cluster.close();
+    }
+
+    @Test
+    void aTopicTellsItsBytesAndItsQueuesCanBeBrowsedFromAnOffset() {
+        cluster.createTopic("browsed", 2);
+        for (int i = 0; i < 10; i++) {
+            traffic.send("browsed", "x".repeat(1000));
+        }
+        Http http = cluster.http();
+        String browse = "/api/v1/topics/browsed/messages?queue=";
+
+        JsonObject found = http.json(browse + "broker-a/1&offset=2");
+
+        assertEquals(
+                List.of("1:2", "1:1", "1:0"),
+                Traffic.rows(found, "messages").stream()
+                        .map(it -> it.requireLong("queueId") + ":" + it.requireLong("queueOffset"))
+                        .toList());
+        for (String wrong :
+                List.of("broker-a/2", "broker-a", "&offset=1", "broker-a/0&offset=-1")) {
+            assertEquals(400, http.get(browse + wrong).statusCode(), wrong);
+        }
+        // Each record has the text as its body and as its key.
+        Deadline.await(
+                () -> http.json("/api/v1/topics/browsed").longOr("bytes", 0) / 5000 == 4,
+                () -> http.text("/api/v1/topics/browsed"));
+    }
+
+    @Test
+    void theLagPageNamesTheMemberOfEachQueue() {
+        cluster.createTopic("shared", 2);
+        traffic.send("shared", "one");
+        try (PushConsumer member =
+                traffic.consumer("owners", "shared")
+                        .listener(any -> ConsumeResult.SUCCESS)
+                        .build()) {
+            String page = "/api/v1/groups/" + member.group();
+            Deadline.await(
+                    () -> cluster.http().get(page).body().contains("\"member\":\""),
+                    () -> cluster.http().text(page));
+        }
+    }
+
+    @Test
+    void theOverviewTellsTheAgeOfItsDiagnosis() {
+        Http http = cluster.http();
+        Deadline.await(
+                () -> http.text("/").contains("id=\"diagnosis-age\">Checked"),
+                () -> http.text("/"));
+    }
+
+    @Test
+    void aDeadLettersOwnPropertyComesFirst() {
+        String letter = cluster.http().text("/api/v1/messages/" + letterId);
+        assertTrue(letter.contains("\"properties\":{\"" + SECRET), letter);
     }
 
     private static Message message() {

@@ -196,7 +196,7 @@ class SignInTest {
         assertEquals(403, team.get("/api/v1/topics/" + TOPIC + "/charts").statusCode());
         JsonObject overview = team.json("/api/v1/overview");
         assertEquals(List.of(), Traffic.rows(overview, "brokersDown"));
-        assertTrue(overview.booleanOr("denied", false));
+        assertFalse(overview.booleanOr("denied", false));
         Http browser = nobody.signedIn(user);
         assertFalse(browser.text("/topics").contains("No topic yet"));
         assertTrue(browser.text("/search?q=" + GROUP).contains("/groups/" + GROUP));

@@ -109,6 +109,11 @@ public record BrokerDirectory(
         return brokers.stream().filter(broker -> broker.state() != Broker.State.UP).toList();
     }
 
+    /** They don't tell it to a user without Get on the cluster. */
+    public boolean tellsLoad() {
+        return brokers.stream().anyMatch(it -> it.load().isPresent());
+    }
+
     /** Messages stored a second. The copies on slaves do not count. */
     public double inTps() {
         return brokers.stream()

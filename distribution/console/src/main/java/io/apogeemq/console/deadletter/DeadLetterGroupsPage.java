@@ -1,5 +1,7 @@
 package io.apogeemq.console.deadletter;
 
+import io.apogeemq.admin.census.VisibleNames;
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.console.api.Doc;
@@ -16,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 
 /** The groups that have dead letters, and the search for an id in all of them. */
 public final class DeadLetterGroupsPage {
@@ -55,11 +58,17 @@ public final class DeadLetterGroupsPage {
             List<String> problems) {}
 
     private final AdminClient admin;
+    private final Fanout fanout;
     private final MessageFinder finder;
     private final Cached<GroupDirectory> directory;
 
     public DeadLetterGroupsPage(
-            Site site, AdminClient admin, MessageFinder finder, Cached<GroupDirectory> directory) {
+            Site site,
+            AdminClient admin,
+            Fanout fanout,
+            MessageFinder finder,
+            Cached<GroupDirectory> directory) {
+        this.fanout = fanout;
         this.admin = admin;
         this.finder = finder;
         this.directory = directory;
@@ -93,10 +102,12 @@ public final class DeadLetterGroupsPage {
 
     /** Not by the cached list: the message may have died a moment ago. */
     private SearchPages.Matches find(Call call, Query query) {
+        SortedSet<String> names =
+                call.visitor().isLimited()
+                        ? VisibleNames.topics(admin, fanout)
+                        : admin.topics().names();
         List<String> topics =
-                admin.topics().names().tailSet(query.fromTopic()).stream()
-                        .filter(TopicName::isDeadLetter)
-                        .toList();
+                names.tailSet(query.fromTopic()).stream().filter(TopicName::isDeadLetter).toList();
         return SearchPages.Matches.of(finder.copies(query.id().strip(), topics), call.policy());
     }
 }

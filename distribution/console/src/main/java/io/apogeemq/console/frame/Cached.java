@@ -105,6 +105,17 @@ public final class Cached<T> {
         }
     }
 
+    /** Starts reading if the value is older than this, even if it is slow to read. */
+    public synchronized void renew(Duration age) {
+        if (!isYoungerThan(age)) {
+            startReading();
+        }
+    }
+
+    public synchronized boolean isBeingRead() {
+        return next != null;
+    }
+
     /** Shows a change at once, without the wait for a reading. One from before the change is dropped. */
     public void amend(UnaryOperator<T> change) {
         synchronized (this) {

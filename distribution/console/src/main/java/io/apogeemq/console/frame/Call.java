@@ -61,6 +61,11 @@ public final class Call {
                 status, "text/html; charset=utf-8", html.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** False for the API, and for an open page that refreshes itself. */
+    public boolean opensPage() {
+        return request.header("Apogee-Refresh").isEmpty() && !request.path().startsWith("/api/");
+    }
+
     boolean isFromHtmx() {
         return request.header("HX-Request").isPresent();
     }

@@ -45,6 +45,11 @@ public final class Link {
         return to("brokers", brokerName);
     }
 
+    /** The messages of one queue. */
+    public static Link queue(String topic, String brokerName, int queueId) {
+        return topic(topic).slash("messages").with("queue", brokerName + "/" + queueId);
+    }
+
     /** The URL of a request, without what applies to it only once. */
     public static Link of(Request request) {
         Map<String, List<String>> query = new LinkedHashMap<>();

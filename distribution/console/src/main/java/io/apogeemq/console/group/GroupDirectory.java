@@ -1,6 +1,7 @@
 package io.apogeemq.console.group;
 
 import io.apogeemq.admin.census.GroupSummaries;
+import io.apogeemq.admin.census.VisibleNames;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.lag.GroupRoutes;
 import io.apogeemq.admin.lag.RouteGap;
@@ -29,13 +30,15 @@ import java.util.stream.Stream;
  * @param clusters the names of those that have a broker
  * @param problems why brokers are missing
  * @param isDenied whether a broker does not let this user list groups
+ * @param isLimited whether the list has only the groups on which this user has a right
  */
 public record GroupDirectory(
         List<GroupSummary> groups,
         List<RouteGap> gaps,
         List<String> clusters,
         List<String> problems,
-        boolean isDenied) {
+        boolean isDenied,
+        boolean isLimited) {
 
     public GroupDirectory {
         groups = List.copyOf(groups);
@@ -55,7 +58,14 @@ public record GroupDirectory(
                 gaps,
                 Changes.clusters(brokers),
                 problems,
-                answers.failures().values().stream().anyMatch(Asked::isDenial));
+                answers.failures().values().stream().anyMatch(Asked::isDenial),
+                VisibleNames.areLimited(
+                        admin, answers.values().stream().map(GroupSummaries::broker).toList()));
+    }
+
+    /** Whether only the brokers can tell if the group is missing or forbidden. */
+    public boolean mayHide(String group) {
+        return isDenied || (isLimited && find(group).isEmpty());
     }
 
     /** The directory, read again unless it has this group. */
@@ -68,7 +78,7 @@ public record GroupDirectory(
         Lineup brokers = roster.all();
         Answers<List<TopicLag>> told =
                 brokers.ask(it -> admin.backlog().onBroker(it.address(), group, "")).requireAny();
-        if (!isDenied && gaps.stream().noneMatch(it -> it.lag().group().equals(group))) {
+        if (!mayHide(group) && gaps.stream().noneMatch(it -> it.lag().group().equals(group))) {
             return told;
         }
         Lineup answering = brokers.without(told.failures().keySet());
@@ -116,7 +126,10 @@ public record GroupDirectory(
      */
     public GroupSummary require(String group) {
         return find(group)
-                .or(() -> Optional.of(GroupSummaries.withoutFigures(group)).filter(it -> isDenied))
+                .or(
+                        () ->
+                                Optional.of(GroupSummaries.withoutFigures(group))
+                                        .filter(it -> mayHide(group)))
                 .orElseThrow(
                         () ->
                                 problems.isEmpty()

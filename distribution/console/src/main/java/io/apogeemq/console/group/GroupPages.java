@@ -8,6 +8,7 @@ import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.console.api.Doc;
 import io.apogeemq.console.api.PageOnly;
@@ -62,9 +63,11 @@ public final class GroupPages {
             OptionalLong oldestAgeMillis,
             boolean paused,
             @Doc("Members pop it: consumerOffset is the first unacknowledged message")
-                    boolean popping) {
+                    boolean popping,
+            @Doc("The client id of the member that reads it; absent if none says so")
+                    Optional<String> member) {
 
-        private static Queue of(TopicLag topic, QueueLag queue) {
+        private static Queue of(TopicLag topic, QueueLag queue, Map<MessageQueue, String> owners) {
             return new Queue(
                     topic.topic(),
                     topic.brokerName(),
@@ -75,7 +78,11 @@ public final class GroupPages {
                     queue.lag().inFlight(),
                     queue.lag().oldestAgeMillis(),
                     topic.isPaused(),
-                    topic.isPopping());
+                    topic.isPopping(),
+                    Optional.ofNullable(
+                            owners.get(
+                                    new MessageQueue(
+                                            topic.topic(), topic.brokerName(), queue.queueId()))));
         }
     }
 
@@ -141,12 +148,14 @@ public final class GroupPages {
 
     private final AdminClient admin;
     private final Roster roster;
+    private final QueueOwners owners;
     private final Cached<GroupDirectory> directory;
 
     public GroupPages(
             Site site, AdminClient admin, Roster roster, Cached<GroupDirectory> directory) {
         this.admin = admin;
         this.roster = roster;
+        this.owners = new QueueOwners(admin, roster);
         this.directory = directory;
         site.view("/groups/{group}", Query.class, Progress.class, this::progress)
                 .page("group/lag.jte")
@@ -189,9 +198,13 @@ public final class GroupPages {
                         listed.symptoms(),
                         listed.throughput().or(() -> Throughput.of(topics)),
                         listed.shares());
+        Map<MessageQueue, String> members = owners.of(group, current.members().orElse(0));
         List<Queue> queues =
                 topics.stream()
-                        .flatMap(topic -> topic.queues().stream().map(it -> Queue.of(topic, it)))
+                        .flatMap(
+                                topic ->
+                                        topic.queues().stream()
+                                                .map(it -> Queue.of(topic, it, members)))
                         .toList();
         boolean isFallingBehind = lag.catchUpMillis().orElse(0) == Lag.NEVER;
         return new Progress(

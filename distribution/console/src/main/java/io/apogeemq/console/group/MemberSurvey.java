@@ -61,6 +61,36 @@ final class MemberSurvey {
         return fullest(connections()).map(it -> it.group().connectionSet().size()).orElse(0);
     }
 
+    /** Two members may claim a queue while it changes hands. */
+    Map<MessageQueue, String> owners() {
+        Map<MessageQueue, String> owners = new HashMap<>();
+        fullest(connections())
+                .filter(it -> it.group().consumeType() != ConsumeType.CONSUME_POP)
+                .filter(it -> it.group().messageModel() != MessageModel.BROADCASTING)
+                .map(it -> reports(it.brokerAddress(), List.copyOf(it.group().connectionSet())))
+                .orElse(Map.of())
+                .forEach(
+                        (id, report) ->
+                                report.answer()
+                                        .map(MemberSurvey::queuesOf)
+                                        .orElse(List.of())
+                                        .forEach(
+                                                queue ->
+                                                        owners.merge(
+                                                                queue,
+                                                                id,
+                                                                (one, other) ->
+                                                                        one + ", " + other)));
+        return owners;
+    }
+
+    private static List<MessageQueue> queuesOf(ConsumerRunningInfo member) {
+        return member.mqTable().entrySet().stream()
+                .filter(row -> !row.getValue().dropped())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     Members members() {
         Answers<Optional<Seen>> answers = connections();
         return fullest(answers)
@@ -162,13 +192,7 @@ final class MemberSurvey {
             Map<MessageQueue, Long> lags,
             boolean isPopping) {
         Optional<ConsumerRunningInfo> report = asked.flatMap(Asked::answer);
-        Optional<List<MessageQueue>> queues =
-                report.map(
-                        it ->
-                                it.mqTable().entrySet().stream()
-                                        .filter(row -> !row.getValue().dropped())
-                                        .map(Map.Entry::getKey)
-                                        .toList());
+        Optional<List<MessageQueue>> queues = report.map(MemberSurvey::queuesOf);
         return new Member(
                 client.clientId(),
                 client.clientAddr(),

@@ -65,8 +65,13 @@ public final class MessageFinder {
 
     /** Looks at every message in the range of the search. */
     public Found scan(Search search) {
+        return scan(search, Optional.empty());
+    }
+
+    Found scan(Search search, Optional<QueueWindow> window) {
         Lineup brokers = roster.of(search.topic());
-        return new TopicScan(admin.reader(search.topic()), search, budgets.get()).run(brokers);
+        return new TopicScan(admin.reader(search.topic()), search, budgets.get())
+                .run(brokers, window);
     }
 
     /** Looks only at the messages that the brokers' index has for a key. */

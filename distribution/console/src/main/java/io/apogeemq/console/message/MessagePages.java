@@ -233,7 +233,10 @@ public final class MessagePages {
                 ? new Answers<>(List.of(List.of(only.get())), Map.of(), List.of())
                 : brokers.ask(
                         it ->
-                                admin.topics().groupsOn(it.address(), message.topic()).stream()
+                                admin
+                                        .topics()
+                                        .visibleGroupsOn(it.address(), message.topic())
+                                        .stream()
                                         .filter(group -> !GroupName.isSystem(group))
                                         .toList());
     }

@@ -12,7 +12,9 @@ import io.apogeemq.remoting.protocol.query.MessageState;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.LetterState;
 import java.net.InetSocketAddress;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -54,7 +56,18 @@ public record MessageView(
                     body.show(format),
                     body.bytes().length,
                     body.problem(),
-                    new TreeMap<>(message.properties().asMap()));
+                    ownFirst(message.properties().asMap()));
+        }
+
+        /** Clients and brokers name theirs in capitals, also those that they don't reserve. */
+        private static Map<String, String> ownFirst(Map<String, String> properties) {
+            var sorted =
+                    new TreeMap<String, String>(
+                            Comparator.comparing(PropertyKeys::isReserved)
+                                    .thenComparing(it -> it.equals(it.toUpperCase(Locale.ROOT)))
+                                    .thenComparing(Comparator.naturalOrder()));
+            sorted.putAll(properties);
+            return sorted;
         }
     }
 

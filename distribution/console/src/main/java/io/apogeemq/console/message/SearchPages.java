@@ -23,10 +23,12 @@ public final class SearchPages {
             @Doc("Earliest store time: -15m, 2026-11-22 08:00, ISO 8601 or milliseconds")
                     String from,
             @Doc("Latest store time") String to,
+            @Doc("Only this queue, such as broker-a/0") String queue,
+            @Doc("With a queue: the message at this offset, and the older ones") String offset,
             @Doc("'next' of the previous page") String before,
             @Default("50") @Range(min = 1, max = 200) int limit) {
         public boolean isFiltered() {
-            return !(id + key + tag + sql + text + from + to).isBlank();
+            return !(id + key + tag + sql + text + from + to + queue + offset).isBlank();
         }
     }
 
@@ -97,6 +99,7 @@ public final class SearchPages {
 
     private Found search(Call call, Query query, BodySearch bodies) {
         String key = query.key().strip();
+        Optional<QueueWindow> window = QueueWindow.parse(call.ui(), query.queue(), query.offset());
         var search =
                 Search.of(
                                 call,
@@ -106,9 +109,10 @@ public final class SearchPages {
                                 query.to(),
                                 query.before(),
                                 query.limit())
+                        .and(it -> window.isEmpty() || window.get().test(it))
                         .inBodies(bodies);
         if (query.id().isBlank() && key.isEmpty()) {
-            return finder.scan(search);
+            return finder.scan(search, window);
         }
         Found found =
                 query.id().isBlank()

@@ -39,8 +39,9 @@ final class TopicScan {
         this.budget = budget;
     }
 
-    Found run(Lineup brokers) {
-        QueueRanges ranges = QueueRanges.of(brokers, search.topic(), reader);
+    Found run(Lineup brokers, Optional<QueueWindow> window) {
+        QueueRanges all = QueueRanges.of(brokers, search.topic(), reader);
+        QueueRanges ranges = window.map(it -> it.clip(search.topic(), all)).orElse(all);
         var lanes = new PriorityQueue<>(Comparator.comparing(Lane::head).reversed());
         ranges.byQueue().forEach((queue, range) -> lanes.add(new Lane(queue, range)));
         lanes.removeIf(Lane::hasEnded);

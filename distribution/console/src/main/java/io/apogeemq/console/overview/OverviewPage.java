@@ -15,6 +15,7 @@ import io.apogeemq.console.broker.BrokerDirectory;
 import io.apogeemq.console.broker.Node;
 import io.apogeemq.console.broker.NodeChange;
 import io.apogeemq.console.frame.Cached;
+import io.apogeemq.console.frame.Call;
 import io.apogeemq.console.frame.Site;
 import io.apogeemq.console.group.GroupDirectory;
 import io.apogeemq.console.topic.Topic;
@@ -32,6 +33,7 @@ import java.util.OptionalLong;
 /** The first page: is the cluster well, and what does it do? */
 public final class OverviewPage {
     private static final Duration DIAGNOSIS_AGE = Duration.ofSeconds(10);
+    private static final Duration DIAGNOSIS_AGE_AT_OPENING = Duration.ofSeconds(2);
     private static final int TOP_ROWS = 5;
 
     /** How far the charts go back. */
@@ -70,12 +72,16 @@ public final class OverviewPage {
             Chart history,
             @Doc("Why brokers are missing from the sums") List<String> problems,
             @Doc("The user may see none of the figures") boolean denied,
-            @PageOnly Optional<Diagnosis> diagnosis) {}
+            @PageOnly Optional<Examined> diagnosis,
+            @PageOnly boolean isExamining) {}
+
+    /** @param millis when the doctor began */
+    public record Examined(long millis, Diagnosis diagnosis) {}
 
     private final Cached<BrokerDirectory> brokers;
     private final Cached<TopicDirectory> topics;
     private final Cached<GroupDirectory> groups;
-    private final Cached<Diagnosis> diagnosis;
+    private final Cached<Examined> diagnosis;
     private final History history = new History();
     private final Sampler sampler;
 
@@ -89,20 +95,24 @@ public final class OverviewPage {
         this.brokers = brokers;
         this.topics = topics;
         this.groups = groups;
-        this.diagnosis = site.cached(DIAGNOSIS_AGE, doctor::examine, any -> isLarge());
+        this.diagnosis =
+                site.cached(
+                        DIAGNOSIS_AGE,
+                        () -> new Examined(System.currentTimeMillis(), doctor.examine()),
+                        any -> isLarge());
         this.sampler = new Sampler(history, brokers, groups, topics, trends, diagnosis::forget);
         site.onClose(sampler::close);
         site.texts("overview");
         site.script("charts.js");
         site.stylesheet("overview.css");
-        site.view("/", Query.class, Overview.class, (call, query) -> overview(query))
+        site.view("/", Query.class, Overview.class, this::overview)
                 .page("overview/page.jte")
                 .api("/overview", "Show the load of the cluster, now and in the last hours");
         site.view(
                         "/doctor",
                         NoInput.class,
                         JsonBody.class,
-                        (call, none) -> diagnosis.get().json(call.ui().locale()))
+                        (call, none) -> diagnosis.get().diagnosis().json(call.ui().locale()))
                 .api("Check the cluster, with the answer of 'mqadmin doctor --output json'");
     }
 
@@ -110,8 +120,11 @@ public final class OverviewPage {
         return sampler.isLarge();
     }
 
-    private Overview overview(Query query) {
+    private Overview overview(Call call, Query query) {
         sampler.watched();
+        if (call.opensPage()) {
+            diagnosis.renew(DIAGNOSIS_AGE_AT_OPENING);
+        }
         // Starts all readings before it waits for any.
         List.of(brokers, topics, groups).forEach(Cached::prepare);
         BrokerDirectory allBrokers = brokers.get();
@@ -130,7 +143,7 @@ public final class OverviewPage {
                 allBrokers.change(),
                 allBrokers.zones(),
                 Sampler.inTps(allBrokers, allTopics.topics()),
-                allBrokers.outTps(),
+                Sampler.outTps(allBrokers, allGroups),
                 allGroups.consumedTps(),
                 allBrokers.fullestDisk(),
                 ofApplications.size(),
@@ -145,7 +158,8 @@ public final class OverviewPage {
                         history.points(range, System.currentTimeMillis())),
                 allGroups.problems().isEmpty() ? allTopics.problems() : allGroups.problems(),
                 isDenied,
-                isDenied ? Optional.empty() : diagnosis.soon());
+                isDenied ? Optional.empty() : diagnosis.soon(),
+                diagnosis.isBeingRead());
     }
 
     private static List<Topic> busiest(List<Topic> all) {

@@ -82,15 +82,20 @@ final class Sampler {
 
     /** Whether the brokers tell this user nothing about the whole cluster. */
     static boolean isDenied(BrokerDirectory brokers, GroupDirectory groups) {
-        return groups.isDenied()
-                && groups.groups().isEmpty()
-                && brokers.brokers().stream().allMatch(it -> it.load().isEmpty());
+        return groups.isDenied() && groups.groups().isEmpty() && !brokers.tellsLoad();
     }
 
     /** Never less than the topics show. In its first minute, the rate of a topic or a group covers only the time since its start. */
     static double inTps(BrokerDirectory brokers, List<Topic> topics) {
         return Math.max(
                 brokers.inTps(), topics.stream().mapToDouble(it -> it.inTps().orElse(0)).sum());
+    }
+
+    /** A user who sees no broker's load gets that of its own groups. */
+    static double outTps(BrokerDirectory brokers, GroupDirectory groups) {
+        return brokers.tellsLoad()
+                ? brokers.outTps()
+                : groups.groups().stream().mapToDouble(GroupSummary::consumeTps).sum();
     }
 
     /** Somebody has looked at the charts. */
@@ -175,7 +180,7 @@ final class Sampler {
                 new Sample(
                         System.currentTimeMillis(),
                         inTps(all, lastTopics.orElseThrow().topics()),
-                        all.outTps(),
+                        outTps(all, lastGroups.orElseThrow()),
                         lastGroups.orElseThrow().consumedTps(),
                         sum(GroupSummaries::lag),
                         sum(group -> group.deadLetters().count()),
@@ -188,6 +193,9 @@ final class Sampler {
     /** These cost the same at any size. */
     private void sampleRates() {
         BrokerDirectory all = brokers.current();
+        if (!all.tellsLoad()) {
+            return;
+        }
         OptionalLong none = OptionalLong.empty();
         history.add(
                 new Sample(

@@ -133,7 +133,7 @@ public final class TrendPages {
         String group = query.group();
         GroupDirectory all = GroupDirectory.having(directory, group);
         GroupSummary listed = all.require(group);
-        if (!all.isDenied()) {
+        if (!all.mayHide(group)) {
             Point now = Point.ofGroup(System.currentTimeMillis(), listed);
             return charts(groups, group, now, query.minutes(), all.problems());
         }

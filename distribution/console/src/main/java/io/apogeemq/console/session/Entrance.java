@@ -6,6 +6,7 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.IpAddress;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
+import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.console.frame.Guard;
 import io.apogeemq.console.frame.Link;
@@ -18,6 +19,7 @@ import io.apogeemq.http.Handler;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Request;
 import io.apogeemq.http.Response;
+import io.apogeemq.remoting.access.AuditLog;
 import io.apogeemq.remoting.access.PasswordTurns;
 import io.apogeemq.remoting.access.PasswordTurns.Lane;
 import java.net.InetAddress;
@@ -67,6 +69,7 @@ public final class Entrance implements Handler, AutoCloseable {
     private final Sessions<Desk> sessions = new Sessions<>(Clock.SYSTEM);
     private final PasswordTurns turns =
             new PasswordTurns(PAUSE_AFTER_WRONG, LANES_PER_ADDRESS, Clock.SYSTEM);
+    private final AuditLog audit;
     private final Desk anonymous;
     private final Site lobby;
     private final CompletableFuture<Void> firstReview = new CompletableFuture<>();
@@ -93,6 +96,12 @@ public final class Entrance implements Handler, AutoCloseable {
         this.connect = connect;
         this.features = features;
         this.cookie = new SessionCookie(port);
+        this.audit =
+                new AuditLog(
+                        "console:" + port,
+                        true,
+                        Clock.SYSTEM,
+                        queued -> new BoundedExecutor("console-audit", 1, queued));
         this.anonymous = desk(Credentials.NONE);
         this.lobby =
                 new Site("", room, request -> new Visitor("", Policy.PUBLIC, true, () -> false));
@@ -139,6 +148,7 @@ public final class Entrance implements Handler, AutoCloseable {
         sessions.users().forEach(sessions::endAll);
         sessions.takeEnded().forEach(Desk::close);
         lobby.close();
+        audit.close();
     }
 
     /** Empty unless both parts are there, and of a length that a user can have. */
@@ -196,6 +206,7 @@ public final class Entrance implements Handler, AutoCloseable {
                         "console sign-in user={} peer={}",
                         given.get().accessKey(),
                         peer.getHostAddress());
+                audit.note("sign-in", given.get().accessKey(), IpAddress.of(peer), "console", "");
                 return sessions.open(token, given.get(), newcomer);
             }
             newcomer.close();
@@ -205,6 +216,7 @@ public final class Entrance implements Handler, AutoCloseable {
         }
         // Without the name, which may be a password in the wrong field.
         log.warn("console sign-in refused peer={}", peer.getHostAddress());
+        audit.note("sign-in-refused", "", IpAddress.of(peer), "console", "");
         throw new HttpError(401, "the name or the password is wrong, or the user is disabled");
     }
 
@@ -299,6 +311,7 @@ public final class Entrance implements Handler, AutoCloseable {
                 desk.credentials().accessKey(),
                 desk.standing().isHeldToRules() ? usersPolicy : guard.policy(request),
                 maySignIn,
+                desk.standing().reach(),
                 () -> sessions.use(token).isPresent());
     }
 

@@ -6,9 +6,12 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.console.frame.Visitor.Reach;
 import io.apogeemq.console.roster.Roster;
 import io.apogeemq.remoting.protocol.guard.AccessMode;
 import io.apogeemq.remoting.protocol.guard.Identity;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -16,9 +19,10 @@ import java.util.stream.Collectors;
  * What the brokers make of one set of credentials, or of none.
  *
  * @param replies by broker name, of those that answered
+ * @param reach the widest that one of them grants
  */
-record Standing(Map<String, Reply> replies) {
-    static final Standing UNKNOWN = new Standing(Map.of());
+record Standing(Map<String, Reply> replies, Reach reach) {
+    static final Standing UNKNOWN = new Standing(Map.of(), Reach.ALL);
 
     /** Stands for the brokers if the NameServers refuse to name them. */
     private static final String NAME_SERVERS = "";
@@ -39,22 +43,19 @@ record Standing(Map<String, Reply> replies) {
         PASSED
     }
 
+    private record Told(String brokerName, Reply reply, Reach reach) {}
+
     /** @param user empty for nobody */
     static Standing ask(AdminClient admin, Roster roster, String user) {
         try {
+            List<Told> all = roster.all().ask(broker -> ask(admin, broker, user)).values();
             return new Standing(
-                    roster
-                            .all()
-                            .ask(
-                                    broker ->
-                                            Map.entry(
-                                                    broker.brokerName(),
-                                                    reply(admin, broker, user)))
-                            .values()
-                            .stream()
-                            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+                    all.stream().collect(Collectors.toMap(Told::brokerName, Told::reply)),
+                    all.stream().map(Told::reach).max(Comparator.naturalOrder()).orElse(Reach.ALL));
         } catch (MqException e) {
-            return Asked.isDenial(e) ? new Standing(Map.of(NAME_SERVERS, Reply.REFUSED)) : UNKNOWN;
+            return Asked.isDenial(e)
+                    ? new Standing(Map.of(NAME_SERVERS, Reply.REFUSED), Reach.OWN)
+                    : UNKNOWN;
         }
     }
 
@@ -89,18 +90,22 @@ record Standing(Map<String, Reply> replies) {
                 .allMatch(it -> it == Reply.HELD_TO_RULES || it == Reply.REFUSED);
     }
 
-    private static Reply reply(AdminClient admin, BrokerNode broker, String user) {
+    private static Told ask(AdminClient admin, BrokerNode broker, String user) {
+        String name = broker.brokerName();
         try {
-            return reply(
+            Identity told =
                     new Inspections(admin.connections(), AdminClient.DEFAULT_TIMEOUT)
-                            .identity(broker.address()),
-                    user);
+                            .identity(broker.address());
+            Reply reply = reply(told, user);
+            boolean hasAll = reply != Reply.HELD_TO_RULES || told.isSuperUser();
+            return new Told(
+                    name, reply, hasAll ? Reach.ALL : told.isLimited() ? Reach.OWN : Reach.CLUSTER);
         } catch (BrokerRefusedException e) {
             if (Asked.isDenial(e)) {
-                return Reply.REFUSED;
+                return new Told(name, Reply.REFUSED, Reach.OWN);
             }
             if (e.isUnsupported()) {
-                return Reply.PASSED;
+                return new Told(name, Reply.PASSED, Reach.ALL);
             }
             throw e;
         }

@@ -15,7 +15,9 @@ public record Topic(
         @Doc("Queues that consumers can read") int readQueues,
         @Doc("Queues that producers can write") int writeQueues,
         @Doc("Stored messages; RocketMQ's brokers do not tell them here") OptionalLong messages,
-        @Doc("Messages stored a second, over a minute") OptionalDouble inTps) {
+        @Doc("Messages stored a second, over a minute") OptionalDouble inTps,
+        @Doc("What the messages take in the log of one replica; an estimate") OptionalLong bytes,
+        @Doc("Bytes stored a second, over a minute") OptionalDouble inBytesPerSecond) {
 
     /** Whose topic it is. */
     public enum Kind {
@@ -35,12 +37,17 @@ public record Topic(
                 QueuePermission.isReadable(row.perm()) ? row.readQueues() : 0,
                 QueuePermission.isWritable(row.perm()) ? row.writeQueues() : 0,
                 isCounted ? OptionalLong.of(row.messages()) : OptionalLong.empty(),
-                isCounted ? OptionalDouble.of(row.putTps()) : OptionalDouble.empty());
+                isCounted ? OptionalDouble.of(row.putTps()) : OptionalDouble.empty(),
+                row.hasBytes() ? OptionalLong.of(row.bytes()) : OptionalLong.empty(),
+                row.hasBytes()
+                        ? OptionalDouble.of(row.putBytesPerSecond())
+                        : OptionalDouble.empty());
     }
 
     /** The same topic on the brokers of both. A sum with an unknown part is unknown. */
     Topic plus(Topic other) {
         boolean isCounted = messages.isPresent() && other.messages.isPresent();
+        boolean hasBytes = bytes.isPresent() && other.bytes.isPresent();
         return new Topic(
                 name,
                 kind,
@@ -53,6 +60,14 @@ public record Topic(
                         : OptionalLong.empty(),
                 isCounted
                         ? OptionalDouble.of(inTps.getAsDouble() + other.inTps.getAsDouble())
+                        : OptionalDouble.empty(),
+                hasBytes
+                        ? OptionalLong.of(bytes.getAsLong() + other.bytes.getAsLong())
+                        : OptionalLong.empty(),
+                hasBytes
+                        ? OptionalDouble.of(
+                                inBytesPerSecond.getAsDouble()
+                                        + other.inBytesPerSecond.getAsDouble())
                         : OptionalDouble.empty());
     }
 }

@@ -145,6 +145,8 @@ public final class TopicChanges {
                         brokers * queues,
                         brokers * queues,
                         OptionalLong.of(0),
+                        OptionalDouble.of(0),
+                        OptionalLong.of(0),
                         OptionalDouble.of(0));
         directory.amend(it -> it.with(created));
         return new Changed(wanted.topic(), change.addresses(), all.missing());

@@ -18,6 +18,9 @@ public final class TopicListPage {
                     "name", Comparator.comparing(Topic::name, String.CASE_INSENSITIVE_ORDER),
                     "queues", Comparator.comparingInt(Topic::writeQueues),
                     "messages", Comparator.comparingLong(topic -> topic.messages().orElse(0)),
+                    "bytes", Comparator.comparingLong(topic -> topic.bytes().orElse(0)),
+                    "inBytes",
+                            Comparator.comparingDouble(topic -> topic.inBytesPerSecond().orElse(0)),
                     "in", Comparator.comparingDouble(topic -> topic.inTps().orElse(0)));
 
     /** Which topics to list. */

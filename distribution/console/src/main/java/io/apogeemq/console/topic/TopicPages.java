@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -71,6 +72,9 @@ public final class TopicPages {
             long messages,
             @Doc("Messages stored a second, over a minute") double inTps,
             long lastWriteMillis,
+            @Doc("What the messages take in the log of one replica; an estimate")
+                    OptionalLong bytes,
+            @Doc("Bytes stored a second, over a minute") OptionalDouble inBytesPerSecond,
             @Doc("The messages of the fullest queue") long largestQueue,
             Page<Queue> queues,
             List<String> problems,
@@ -130,6 +134,7 @@ public final class TopicPages {
 
     private final AdminClient admin;
     private final Roster roster;
+    private final Cached<TopicDirectory> directory;
     private final Cached<GroupDirectory> groups;
     private final Cached<RetentionDirectory> retentions;
 
@@ -137,8 +142,10 @@ public final class TopicPages {
             Site site,
             AdminClient admin,
             Roster roster,
+            Cached<TopicDirectory> directory,
             Cached<GroupDirectory> groups,
             Cached<RetentionDirectory> retentions) {
+        this.directory = directory;
         this.retentions = retentions;
         this.admin = admin;
         this.roster = roster;
@@ -163,16 +170,23 @@ public final class TopicPages {
 
     private Queues queues(Query query) {
         retentions.prepare();
+        directory.prepare();
         var brokers = roster.of(query.topic()).ask(it -> part(it.address(), query.topic()));
         List<Queue> all =
                 brokers.values().stream()
                         .flatMap(part -> part.queues().entrySet().stream())
                         .map(row -> queue(row.getKey(), row.getValue()))
                         .toList();
+        Optional<Topic> listed =
+                directory.get().topics().stream()
+                        .filter(it -> it.name().equals(query.topic()))
+                        .findAny();
         return new Queues(
                 all.stream().mapToLong(Queue::messages).sum(),
                 brokers.values().stream().mapToDouble(Part::inTps).sum(),
                 all.stream().mapToLong(Queue::lastWriteMillis).max().orElse(0),
+                listed.map(Topic::bytes).orElse(OptionalLong.empty()),
+                listed.map(Topic::inBytesPerSecond).orElse(OptionalDouble.empty()),
                 all.stream().mapToLong(Queue::messages).max().orElse(0),
                 query.paging().of(all, QUEUE_COLUMNS, "queue"),
                 brokers.problems(),

@@ -1,6 +1,7 @@
 package io.apogeemq.console.user;
 
 import io.apogeemq.admin.operation.IfMissing;
+import io.apogeemq.admin.operation.OldPasswordUse;
 import io.apogeemq.admin.operation.UserEdit;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Action;
@@ -70,6 +71,8 @@ public final class UserChanges {
             Optional<Boolean> enabled,
             @Doc("start keeps the present password valid beside the new one, until finish")
                     UserEdit.Rotation rotation,
+            @Doc("Finish only if no client has used the old password for a minute")
+                    boolean whenUnused,
             @Doc("Go on although a broker is missing") boolean partial) {}
 
     /** A user to delete with its rules. */
@@ -162,12 +165,31 @@ public final class UserChanges {
         if (!wanted.enabled().orElse(true) || wanted.type().equals(Optional.of(UserType.NORMAL))) {
             requireOther(call, wanted.user());
         }
-        return change(
-                call,
-                wanted.user(),
-                wanted.partial(),
-                edit.mayRevoke(),
-                address -> edit.apply(admin.users(), address));
+        if (wanted.whenUnused()) {
+            requireUnused(call, edit);
+        }
+        Outcome outcome =
+                change(
+                        call,
+                        wanted.user(),
+                        wanted.partial(),
+                        edit.mayRevoke(),
+                        address -> edit.apply(admin.users(), address));
+        if (edit.rotation() == UserEdit.Rotation.START) {
+            UserPages.oldPasswordUse(admin, roster, edit.name()); // the brokers watch from now on
+        }
+        return outcome;
+    }
+
+    private void requireUnused(Call call, UserEdit edit) {
+        if (edit.rotation() != UserEdit.Rotation.FINISH) {
+            throw new HttpError(400, call.ui().t("user.rotation.alone"));
+        }
+        roster.recount(false);
+        OldPasswordUse use = UserPages.oldPasswordUse(admin, roster, edit.name());
+        if (!use.isUnused()) {
+            throw new HttpError(409, call.ui().t("user.finish.refused", use.obstacle()));
+        }
     }
 
     private Outcome delete(Call call, Deletion wanted) {

@@ -1,5 +1,6 @@
 package io.apogeemq.console.user;
 
+import io.apogeemq.admin.operation.OldPasswordUse;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.common.access.Action;
@@ -57,7 +58,11 @@ public final class UserPages {
             List<String> brokers, @Doc("Absent: they lack it") Optional<Account> user) {}
 
     /** A user on all brokers. */
-    public record Variants(List<Variant> variants, List<String> problems) {}
+    public record Variants(
+            List<Variant> variants,
+            @Doc("In a rotation, the clients that have used the old password in the last minute")
+                    List<String> oldPasswordClients,
+            List<String> problems) {}
 
     /** A request that the user might make. */
     public record Question(
@@ -169,11 +174,25 @@ public final class UserPages {
         if (answers.problems().isEmpty() && alike.keySet().stream().allMatch(Optional::isEmpty)) {
             throw new HttpError(404, call.ui().t("user.unknown", name.user()));
         }
+        boolean isRotating =
+                alike.keySet().stream().flatMap(Optional::stream).anyMatch(Account::rotating);
         return new Variants(
                 alike.entrySet().stream()
                         .map(it -> new Variant(it.getValue(), it.getKey()))
                         .toList(),
+                isRotating ? oldPasswordUse(admin, roster, name.user()).clients() : List.of(),
                 answers.problems());
+    }
+
+    static OldPasswordUse oldPasswordUse(AdminClient admin, Roster roster, String user) {
+        List<String> brokers = roster.registered().stream().map(BrokerNode::address).toList();
+        return OldPasswordUse.ask(
+                admin,
+                roster.fanout(),
+                brokers,
+                roster.all().missing(),
+                user,
+                OldPasswordUse.QUIET_TIME);
     }
 
     private Optional<Account> account(BrokerNode broker, String name) {

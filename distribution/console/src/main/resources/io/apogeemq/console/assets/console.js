@@ -105,7 +105,10 @@ function showStale(reason) {
 async function refresh(isAskedFor) {
   const number = ++latestRefresh;
   try {
-    const answer = await fetch(location.href, { signal: AbortSignal.timeout(REQUEST_MILLIS) });
+    const answer = await fetch(location.href, {
+      headers: { "Apogee-Refresh": "true" },
+      signal: AbortSignal.timeout(REQUEST_MILLIS),
+    });
     const page = parse(await answer.text());
     if (number !== latestRefresh) {
       return;

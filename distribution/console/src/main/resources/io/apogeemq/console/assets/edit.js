@@ -57,3 +57,15 @@ if (warning !== null) {
   const notice = Object.assign(document.createElement("div"), { id: "warning", className: "notice warn", role: "alert", textContent: warning });
   document.querySelector("main")?.prepend(notice);
 }
+
+// A group's explanation is checked again when the brokers see something else in it.
+
+const shownSymptoms = () => document.getElementById("figures")?.dataset.symptoms;
+let explainedSymptoms = shownSymptoms();
+
+document.addEventListener("refreshed", () => {
+  if (shownSymptoms() !== explainedSymptoms) {
+    explainedSymptoms = shownSymptoms();
+    document.getElementById("explain")?.click();
+  }
+});
