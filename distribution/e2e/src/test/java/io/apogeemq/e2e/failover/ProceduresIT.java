@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.apogeemq.console.TwoTeams;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
+import io.apogeemq.e2e.QuickJvm;
 import io.apogeemq.e2e.journey.Journey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,6 +57,7 @@ class ProceduresIT {
 
         follow("set-up");
         awaitWhole();
+        machines.run("settings", "mqnode cluster/mq1 -p | grep '^nodeZone=a$'");
         String printed = follow("connect");
 
         assertTrue(printed.contains("hello"), printed);
@@ -129,9 +132,54 @@ class ProceduresIT {
         awaitDoctor(0, "");
     }
 
-    /** It comes last, because its own cluster takes the addresses of the shared one. */
+    /** It leaves dead letters and open transactions, of which the doctor would warn in the steps above. */
     @Test
     @Order(6)
+    void serveTeams() throws IOException {
+        for (String team : List.of("pay", "ship")) {
+            for (String procedure : List.of("add-team", "team-works")) {
+                machines.run(procedure, block(procedure).replace("pay", team));
+            }
+        }
+        List<String> command =
+                QuickJvm.command(
+                        "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        TwoTeams.class.getName(),
+                        "mq1:9876;mq2:9876",
+                        "https://mq1:8280",
+                        folder.toString());
+        command.addAll(0, desk.launcher());
+        try (OsProcess teams = OsProcess.start("teams", folder, Map.of(), command)) {
+            assertEquals(0, teams.awaitExit(Machines.PATIENCE), teams::toString);
+        }
+        String audit = machines.run("audit", "grep -h '\"event\":' machines/mq*/journal");
+        assertTrue(audit.contains("\"sign-in\",\"user\":\"pay\""), audit);
+        assertTrue(audit.contains("\"read\",\"user\":\"ship\""), audit);
+    }
+
+    @Test
+    @Order(7)
+    void rotateAPassword() {
+        String update = "mqadmin --context cluster/admin updateUser -u shop ";
+        machines.run("short", "if " + update + "--rotate -p short; then exit 1; fi");
+        machines.run("rotate", update + "--rotate -p the-next-password");
+        send("rotating");
+
+        String refusal =
+                machines.run("early", "if " + update + "--finishWhenUnused 2>&1; then exit 1; fi");
+        assertTrue(refusal.contains("still use the old password: 127.0.0."), refusal);
+        assertAllIsThere("still-rotating");
+
+        shop.close();
+        machines.run("finish", update + "--finishWhenUnused --quiet 3 --wait 120");
+        assertFalse(mqadmin("getUser -u shop").contains("rotating"));
+    }
+
+    /** It comes last, because its own cluster takes the addresses of the shared one. */
+    @Test
+    @Order(8)
     @EnabledIfSystemProperty(named = "upgrade.from", matches = ".+")
     void upgradeFromAnEarlierRelease() throws IOException {
         Path earlier = folder.resolve("earlier");

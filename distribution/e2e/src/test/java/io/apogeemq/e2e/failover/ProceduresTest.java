@@ -18,8 +18,16 @@ class ProceduresTest {
 
         assertEquals(
                 Set.of(
+                        "beside",
+                        "register",
+                        "switch-topic",
+                        "switch-topic-back",
+                        "drain-old",
+                        "close",
                         "set-up",
                         "connect",
+                        "add-team",
+                        "team-works",
                         "upgrade",
                         "restart",
                         "back-up",
