@@ -752,6 +752,7 @@
                 <module>distribution/e2e/peers/servers48</module>
                 <module>distribution/e2e/peers/servers49</module>
                 <module>distribution/e2e/peers/rocketmq51</module>
+                <module>distribution/e2e/peers/ons</module>
             </modules>
             <properties>
                 <nightly>true</nightly>

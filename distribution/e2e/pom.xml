@@ -292,6 +292,7 @@
                         <peer.rocketmq4.dir>${project.basedir}/peers/rocketmq4/target</peer.rocketmq4.dir>
                         <peer.servers48.dir>${project.basedir}/peers/servers48/target</peer.servers48.dir>
                         <peer.servers49.dir>${project.basedir}/peers/servers49/target</peer.servers49.dir>
+                        <peer.ons.dir>${project.basedir}/peers/ons/target</peer.ons.dir>
                         <peer.proxy.dir>${project.basedir}/peers/proxy/target</peer.proxy.dir>
                         <peer.sdk.dir>${project.basedir}/peers/sdk/target</peer.sdk.dir>
                         <peer.sdk-old.dir>${project.basedir}/peers/sdk-old/target</peer.sdk-old.dir>
@@ -350,6 +351,19 @@
                 <dependency>
                     <groupId>io.apogeemq</groupId>
                     <artifactId>apogeemq-peer-rocketmq51</artifactId>
+                    <version>${project.version}</version>
+                    <type>pom</type>
+                    <scope>test</scope>
+                    <exclusions>
+                        <exclusion>
+                            <groupId>*</groupId>
+                            <artifactId>*</artifactId>
+                        </exclusion>
+                    </exclusions>
+                </dependency>
+                <dependency>
+                    <groupId>io.apogeemq</groupId>
+                    <artifactId>apogeemq-peer-ons</artifactId>
                     <version>${project.version}</version>
                     <type>pom</type>
                     <scope>test</scope>

@@ -44,6 +44,7 @@ final class DefaultClientsScenario {
     private static final int REQUEST_TIMEOUT_MILLIS = 3000;
     private static final boolean IS_BY_SET = Boolean.getBoolean("traffic.bySet");
     private static final boolean IS_GUEST = Boolean.getBoolean("traffic.guest");
+    private static final int BESIDE = Integer.getInteger("traffic.besideApache", 0); // its release
     private static final boolean IS_TIMED = Boolean.getBoolean("traffic.timed");
     private static final MessageQueueSelector BY_KEY =
             (queues, message, key) -> queues.get((Integer) key % queues.size());
@@ -134,15 +135,31 @@ final class DefaultClientsScenario {
         if (Boolean.getBoolean("traffic.allKinds")) {
             consumeOtherKinds();
             sendOtherKinds();
+        } else if (BESIDE > 0) {
+            startBroadcasting(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
+            sendBatches();
+            sendTimersAndOpenTransactions();
         }
+    }
+
+    private void startBroadcasting(ConsumeFromWhere start) throws Exception {
+        DefaultMQPushConsumer broadcasting = consumer("broadcast", 1, "packed");
+        broadcasting.setConsumeFromWhere(start);
+        setEnum(broadcasting, "setMessageModel", "BROADCASTING");
+        listen(broadcasting, "broadcast", 1);
+    }
+
+    private void sendBatches() {
+        Message filler = message("packed", Diary.FILLER.getBytes(UTF_8));
+        diary.repeat(
+                "batch",
+                (body, key) -> checked(producer.send(List.of(filler, message("packed", body)))));
     }
 
     private void consumeOtherKinds() throws Exception {
         listen(consumer("special", 1, "packed", "unique"), "special", 1);
         listen(popping(consumer("ranking", 1, "ranked")), "ranking", 1);
-        DefaultMQPushConsumer broadcasting = consumer("broadcast", 1, "packed");
-        setEnum(broadcasting, "setMessageModel", "BROADCASTING");
-        listen(broadcasting, "broadcast", 1);
+        startBroadcasting(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
 
         DefaultMQPushConsumer failing = consumer("failing", 1, "doomed");
         failing.setMaxReconsumeTimes(1);
@@ -174,10 +191,7 @@ final class DefaultClientsScenario {
                 "rolledBack",
                 (body, key) ->
                         checked(deciding.sendMessageInTransaction(message("halves", body), key)));
-        Message filler = message("packed", Diary.FILLER.getBytes(UTF_8));
-        diary.repeat(
-                "batch",
-                (body, key) -> checked(producer.send(List.of(filler, message("packed", body)))));
+        sendBatches();
         diary.repeat(
                 "twice",
                 (body, key) -> {
@@ -207,7 +221,9 @@ final class DefaultClientsScenario {
                 "checked",
                 (body, key) ->
                         checked(deciding.sendMessageInTransaction(message("halves", body), key)));
-        diary.repeat("timer", (body, key) -> sendTimer(body, key, 2000));
+        if (BESIDE != 4) {
+            diary.repeat("timer", (body, key) -> sendTimer(body, key, 2000));
+        }
         if (Boolean.getBoolean("traffic.longTimers")) {
             diary.repeat("longTimer", (body, key) -> sendTimer(body, key, 150_000));
         }
@@ -293,7 +309,9 @@ final class DefaultClientsScenario {
 
     private void startConsumers(int member) throws Exception {
         startPushing(member);
-        startPulling(member);
+        if (BESIDE != 4 || prefix.startsWith("apache4")) { // 4.9 lacks the lite pull of 5.x
+            startPulling(member);
+        }
     }
 
     private void startPushing(int member) throws Exception {

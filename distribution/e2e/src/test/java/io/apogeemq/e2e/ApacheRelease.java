@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** A release of Apache's servers. Only the profile {@code nightly} fetches those of 4.x. */
 public enum ApacheRelease {
@@ -37,6 +38,39 @@ public enum ApacheRelease {
                 "-Xmx96m",
                 "org.apache.rocketmq.namesrv.NamesrvStartup",
                 ApacheBroker.config(folder, "namesrv.conf", List.of("listenPort=" + port)));
+    }
+
+    /**
+     * A server on another host than the test's, once it says that it has started.
+     *
+     * @param server {@code broker} or {@code namesrv}
+     */
+    public OsProcess start(
+            Host host,
+            Path folder,
+            String server,
+            List<String> javaOptions,
+            List<String> settings) {
+        List<String> command =
+                QuickJvm.command(
+                        "-Xmx320m",
+                        "-XX:MaxDirectMemorySize=1g",
+                        "-Duser.home=" + folder.resolve("home"));
+        command.addAll(javaOptions);
+        command.addAll(prepare(folder));
+        command.add(
+                "org.apache.rocketmq."
+                        + (server.equals("broker")
+                                ? "broker.BrokerStartup"
+                                : "namesrv.NamesrvStartup"));
+        command.addAll(
+                List.of("-c", ApacheBroker.config(folder, server + ".conf", settings).toString()));
+        command.addAll(0, host.launcher());
+        OsProcess process =
+                OsProcess.start(
+                        server, folder, Map.of("ROCKETMQ_HOME", folder.toString()), command);
+        process.awaitStart(line -> line.contains(" boot success. "), "that it has started");
+        return process;
     }
 
     /** Writes the files that a server needs in its home, and returns the options of its JVM. */

@@ -56,6 +56,7 @@ public enum Application {
     private static final String BY_SET = "-Dtraffic.bySet=true";
     private static final String ORDERED = "-Dtraffic.ordered=true";
     private static final String ALL_KINDS = "-Dtraffic.allKinds=true";
+    private static final String BESIDE_APACHE = "-Dtraffic.besideApache=";
     private static final String LONG_TIMERS = "-Dtraffic.longTimers=true";
 
     private final List<Way> lacks;
@@ -114,6 +115,11 @@ public enum Application {
         /** Where Apache's 5.5, the SDK and our client add the ways of {@link Way#OTHER_KINDS}. */
         public Site withAllKinds() {
             return with(ALL_KINDS);
+        }
+
+        /** Where Apache's clients also broadcast and leave transactions open, and use only what that major release has. */
+        Site besideApache(int release) {
+            return with(BESIDE_APACHE + release);
         }
 
         Site with(String option) {
@@ -204,6 +210,12 @@ public enum Application {
         ways.remove(Way.LONG_TIMER);
         if (!site.javaOptions.contains(ALL_KINDS)) {
             ways.removeAll(Way.OTHER_KINDS);
+        }
+        if (site.javaOptions.contains(BESIDE_APACHE + 4)) {
+            ways.addAll(List.of(Way.BATCH, Way.BROADCAST, Way.CHECKED));
+            ways.removeAll(this == APACHE4 ? Set.of() : Set.of(Way.POP, Way.PULL));
+        } else if (site.javaOptions.contains(BESIDE_APACHE + 5)) {
+            ways.addAll(List.of(Way.BATCH, Way.BROADCAST, Way.CHECKED, Way.TIMER));
         }
         return ways;
     }

@@ -41,6 +41,7 @@ import java.util.stream.Stream;
  */
 final class Tally {
     private final Set<Way> ways;
+    private boolean mayMembersIdle;
     private final Map<Way, NavigableMap<Integer, Sent>> messages = new EnumMap<>(Way.class);
     private final List<Delivery> deliveries = new ArrayList<>();
     private boolean hasForgotten; // so all that is left has yet to be counted
@@ -216,6 +217,31 @@ final class Tally {
                 .mapToLong(it -> it.ended);
     }
 
+    /** For topics with queues that get no messages, since a member may have only those. */
+    void letMembersIdle() {
+        mayMembersIdle = true;
+    }
+
+    /** The messages that an orderly group got after a later one of their key, from whichever queue. */
+    List<String> overtakenInAnyQueue() {
+        Map<String, Integer> highest = new HashMap<>();
+        return deliveries.stream()
+                .filter(
+                        it ->
+                                it.group.keepsOrder()
+                                        && it.message.isAcknowledged()
+                                        && it.message.to(it.group).get(0).equals(it))
+                .filter(
+                        it ->
+                                highest.merge(
+                                                it.group + it.message.key,
+                                                it.message.number,
+                                                Math::max)
+                                        > it.message.number)
+                .map(it -> it.message.toString())
+                .toList();
+    }
+
     long acknowledged() {
         return begunBetween(1, Long.MAX_VALUE).filter(Sent::isAcknowledged).count();
     }
@@ -255,7 +281,7 @@ final class Tally {
         }
         members.forEach(
                 (group, seen) -> {
-                    boolean shares = !ways.contains(Way.PULL) || group.pops();
+                    boolean shares = mayMembersIdle || !ways.contains(Way.PULL) || group.pops();
                     if (shares || seen.size() == group.members()) {
                         unsteady.remove(group);
                     }

@@ -154,6 +154,18 @@ public final class Traffic implements AutoCloseable {
         }
     }
 
+    /** Restarts one application after the other with these addresses. */
+    void redeployInTurn(Application.Site changed) {
+        site = changed;
+        for (Application application : applications) {
+            Excuse killed = excuse(Excuse.Harm.VANISHED);
+            kill(application);
+            restart(application);
+            killed.end();
+        }
+        awaitSteady();
+    }
+
     /** Lets the applications finish their work, and starts them again with these addresses. */
     public void redeploy(Application.Site changed, Runnable whileDown) {
         site = changed;

@@ -1,0 +1,2 @@
+/** Programs that use Aliyun's client. */
+package io.apogeemq.ons;
