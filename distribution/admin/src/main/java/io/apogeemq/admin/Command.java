@@ -2,6 +2,8 @@ package io.apogeemq.admin;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.commons.cli.Options;
 
 /**
@@ -16,6 +18,7 @@ import org.apache.commons.cli.Options;
  *     {@code --verbose} and {@code -h}
  * @param examples arguments that follow {@code mqadmin NAME -n localhost:9876}
  * @param isOffline whether it works without any cluster, so that its examples name none
+ * @param destructive which of its command lines can delete something, or skip or give up messages
  */
 public record Command(
         Subject subject,
@@ -24,7 +27,12 @@ public record Command(
         Options options,
         List<String> examples,
         boolean isOffline,
+        Predicate<Arguments> destructive,
         Consumer<Invocation> action) {
+
+    boolean isDestructive(Arguments typed) {
+        return !typed.has("dryRun") && !typed.has("status") && destructive.test(typed);
+    }
 
     /** An example as a whole command line. */
     String commandLine(String example) {
@@ -41,20 +49,36 @@ public record Command(
     public static final class Builder extends CommandSyntax<Builder> {
         private final Subject subject;
         private final String name;
+        private Predicate<Arguments> destructive = typed -> false;
 
         private Builder(Subject subject, String name) {
             this.subject = subject;
             this.name = name;
         }
 
+        /**
+         * Marks a command that can delete something, or skip or give up messages. Shortening a
+         * retention counts. Such a command refuses to run during a {@link ClusterConflict}.
+         */
+        public Builder destructive() {
+            destructive = typed -> true;
+            return this;
+        }
+
+        /** The same for a command that is destructive only with one of these options. */
+        public Builder destructiveWith(String... longNames) {
+            destructive = typed -> Stream.of(longNames).anyMatch(typed::has);
+            return this;
+        }
+
         /** Ends the command with its action. */
         public Command runs(Consumer<Invocation> action) {
-            return new Command(subject, name, purpose, options, examples, false, action);
+            return new Command(subject, name, purpose, options, examples, false, destructive, action);
         }
 
         /** The same for a command that connects to no server. */
         public Command runsOffline(Consumer<Invocation> action) {
-            return new Command(subject, name, purpose, options, examples, true, action);
+            return new Command(subject, name, purpose, options, examples, true, destructive, action);
         }
     }
 }

@@ -234,7 +234,7 @@ public final class MqAdmin {
         Map<String, String> variables = command.isOffline() ? Map.of() : environment;
         Destination destination = Destination.of(given, variables);
         Optional<ClusterConflict> conflict = ClusterConflict.find(given, variables);
-        if (conflict.isPresent() && DestructiveCommands.include(command, given)) {
+        if (conflict.isPresent() && command.isDestructive(given)) {
             throw conflict.get().refusal();
         }
         conflict.ifPresent(it -> complain("warning: " + it.warning()));

@@ -33,6 +33,7 @@ class TwoClustersInAShellTest {
             updateTopic -a +retention=1h,updateTopic --dropUnconsumed
             updateSubGroup -q 0,updateSubGroup --attributes +broadcast=true,backup --keep 1
             copyJobs --forget a,copyJobs --release a,topicExpand --ignoreGroup a,topicExpand --force
+            topicSwitch --ignoreGroup a,topicSwitch --force
             foundCluster --force,foundCluster --restored,foundCluster --longest,foundCluster --without a
             """
                     .lines()
@@ -55,7 +56,7 @@ class TwoClustersInAShellTest {
                     archiveStatus getNamesrvConfig getSyncStateSet getControllerMetaData getControllerConfig
                     getUser listUser getAcl listAcl explainAccess exportConfigs quotaList consumeMessage
                     printMsg printMsgByQueue queryMsgByKey queryMsgByOffset queryMsgTraceById queryCq
-                    timerList transactionList dlqList dlqShow status groupList
+                    timerList transactionList dlqList dlqShow status groupList writeContext
                     """);
 
     /** Ends a command before its action, so the walk changes nothing. */

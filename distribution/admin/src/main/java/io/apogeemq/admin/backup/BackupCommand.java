@@ -70,6 +70,7 @@ public final class BackupCommand {
 
     public static Command command() {
         return Command.named("backup", Subject.CLUSTER)
+                .destructiveWith("keep")
                 .purpose("copy what is new on running masters into a folder, for mqstore restore")
                 .with(OptionTexts.brokerOrCluster())
                 .required("d", "dir", "gets one folder per broker name")

@@ -72,6 +72,7 @@ public final class ArchiveCommands {
         return ofMaster(
                         "archiveRelease",
                         "let a restored store, or a site that was replaced, change the archive")
+                .destructive()
                 .examples(BROKER)
                 .runs(call -> change(call, ArchiveChangeHeader.RELEASE, ""));
     }
@@ -84,6 +85,7 @@ public final class ArchiveCommands {
 
     private static Command ofFolder(String name, String purpose, String action) {
         return ofMaster(name, purpose)
+                .destructive()
                 .required("f", "folder", "as archiveStatus prints it")
                 .examples(BROKER + FOLDER)
                 .runs(call -> change(call, action, call.arguments().require("folder")));

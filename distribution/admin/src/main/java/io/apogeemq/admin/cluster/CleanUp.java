@@ -55,6 +55,7 @@ public final class CleanUp {
     private static Command command(
             String name, String purpose, BiConsumer<Invocation, String> action) {
         return Command.named(name, Subject.CLUSTER)
+                .destructive()
                 .purpose(purpose)
                 .with(options())
                 .examples("-c DefaultCluster", "-b 192.0.2.1:10911")

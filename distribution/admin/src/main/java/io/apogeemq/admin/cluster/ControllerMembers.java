@@ -32,6 +32,7 @@ public final class ControllerMembers {
 
     public static Command remove() {
         return Command.named("removeController", Subject.NAME_SERVERS)
+                .destructive()
                 .purpose("remove a controller from the group")
                 .with(memberOptions())
                 .examples("-a localhost:9878 -i n1")

@@ -23,6 +23,7 @@ public final class KeyValues {
 
     public static Command delete() {
         return Command.named("deleteKvConfig", Subject.NAME_SERVERS)
+                .destructive()
                 .purpose("delete an entry of the NameServers' key-value store")
                 .with(options())
                 .examples("-s ORDER_TOPIC_CONFIG -k orders")

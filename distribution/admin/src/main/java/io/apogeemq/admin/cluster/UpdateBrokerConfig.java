@@ -59,6 +59,7 @@ public final class UpdateBrokerConfig {
 
     public static Command command() {
         return Command.named("updateBrokerConfig", Subject.CLUSTER)
+                .destructive()
                 .purpose("change a setting of running brokers, and save it")
                 .with(OptionTexts.brokerOrCluster())
                 .value("a", "updateAllBroker", "true: with -c also on slaves (default: on nodes)")

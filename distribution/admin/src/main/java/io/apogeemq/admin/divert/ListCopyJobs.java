@@ -11,10 +11,8 @@ import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
 import io.apogeemq.remoting.protocol.copyjob.CopyStatus;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.Locale;
 import org.apache.commons.cli.OptionGroup;
-import org.apache.commons.cli.Options;
 
 /** Shows the copy jobs of a master and what it keeps for those of others, and ends one that its own command can't reach. */
 public final class ListCopyJobs {
@@ -30,16 +28,13 @@ public final class ListCopyJobs {
                 OptionTexts.value(
                         "release",
                         "keep no log for the job of this name, whose own broker is gone"));
-        return new Command(
-                Subject.SCALING,
-                "copyJobs",
-                "show the copy jobs of a broker, and the log that it keeps for others",
-                new Options()
-                        .addOption(OptionTexts.required("b", "brokerAddr", "address of a master"))
-                        .addOptionGroup(changes),
-                List.of("-b 127.0.0.1:10911"),
-                false,
-                ListCopyJobs::run);
+        return Command.named("copyJobs", Subject.SCALING)
+                .destructiveWith("forget", "release")
+                .purpose("show the copy jobs of a broker, and the log that it keeps for others")
+                .required("b", "brokerAddr", "address of a master")
+                .with(changes)
+                .examples("-b 127.0.0.1:10911")
+                .runs(ListCopyJobs::run);
     }
 
     private static void run(Invocation call) {

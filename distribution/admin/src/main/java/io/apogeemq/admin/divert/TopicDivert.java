@@ -63,6 +63,7 @@ public final class TopicDivert {
 
     public static Command command() {
         return Command.named("topicDivert", Subject.SCALING)
+                .destructive()
                 .purpose(
                         "copy a group's backlog to a new topic with more queues, for a second group")
                 .with(

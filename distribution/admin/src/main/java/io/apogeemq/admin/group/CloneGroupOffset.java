@@ -23,6 +23,7 @@ public final class CloneGroupOffset {
 
     public static Command command() {
         return Command.named("cloneGroupOffset", Subject.GROUPS)
+                .destructive()
                 .purpose("copy the offsets of one consumer group to another")
                 .required("s", "srcGroup", "the group whose offsets are copied")
                 .required("d", "destGroup", "the group that gets them")

@@ -27,6 +27,7 @@ public final class ResetOffset {
 
     public static Command command() {
         return Command.named("resetOffsetByTime", Subject.GROUPS)
+                .destructive()
                 .purpose("reset the offsets of a consumer group to a point in time")
                 .required("g", "group", "name of the group")
                 .required("t", "topic", "name of the topic")

@@ -15,6 +15,7 @@ public final class SkipAccumulated {
 
     public static Command command() {
         return Command.named("skipAccumulatedMessage", Subject.GROUPS)
+                .destructive()
                 .purpose("skip all messages of a topic that a group has not consumed")
                 .required("g", "group", "name of the group")
                 .required("t", "topic", "name of the topic")

@@ -29,6 +29,7 @@ public final class UpdateSubGroup {
 
     public static Command command() {
         return Command.named("updateSubGroup", Subject.GROUPS)
+                .destructiveWith("attributes", "retryQueueNums")
                 .purpose("create a consumer group or change its settings")
                 .with(OptionTexts.brokerOrCluster())
                 .required("g", "groupName", "name of the group")

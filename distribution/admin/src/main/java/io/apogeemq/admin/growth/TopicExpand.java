@@ -24,6 +24,7 @@ public final class TopicExpand {
 
     public static Command command() {
         return Command.named(NAME, Subject.SCALING)
+                .destructiveWith("ignoreGroup", "force")
                 .purpose(
                         "give a topic more queues or more brokers, so that no consumer skips a message")
                 .required("t", "topic", "name of the topic")

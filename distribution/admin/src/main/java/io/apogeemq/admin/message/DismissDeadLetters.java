@@ -18,6 +18,7 @@ public final class DismissDeadLetters {
 
     public static Command command() {
         return Command.named("dlqDismiss", Subject.MESSAGES)
+                .destructive()
                 .purpose("close open dead letters of a group without sending them again")
                 .required("g", "groupName", "consumer group")
                 .with(DeadLetterOptions.options())

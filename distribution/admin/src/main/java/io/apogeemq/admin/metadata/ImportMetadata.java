@@ -24,6 +24,7 @@ public final class ImportMetadata {
 
     public static Command command() {
         return Command.named("importMetadata", Subject.METADATA)
+                .destructive()
                 .purpose("create or update the topics and groups, or the users, of an export")
                 .with(OptionTexts.brokerOrCluster())
                 .required("f", "filename", "a file that exportMetadata wrote, ours or RocketMQ's")

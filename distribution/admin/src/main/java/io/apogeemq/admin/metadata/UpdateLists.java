@@ -56,6 +56,7 @@ public final class UpdateLists {
             String apacheNoun,
             Function<MetadataFile, Metadata> reader) {
         return Command.named(name, Subject.METADATA)
+                .destructive()
                 .purpose("create or change the " + noun + "s that a file lists")
                 .with(OptionTexts.brokerOrCluster())
                 .required("f", "filename", "a JSON file like " + sample)

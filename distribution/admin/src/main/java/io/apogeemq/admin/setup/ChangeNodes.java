@@ -70,6 +70,7 @@ public final class ChangeNodes {
 
     public static Command remove() {
         return Command.named("removeNode", Subject.CLUSTER)
+                .destructive()
                 .purpose("move everything from some nodes to the others, and retire them")
                 .value("node", "names of the nodes, which may be dead")
                 .with(ZoneRules.ignoreOption())

@@ -14,6 +14,7 @@ public final class StandbyForget {
 
     public static Command command() {
         return Command.named("standbyForget", Subject.CLUSTER)
+                .destructive()
                 .purpose("tell the active site that the other one is gone for good")
                 .with(OptionTexts.brokerOrCluster())
                 .examples("-c DefaultCluster", "-b 192.0.2.1:10911")

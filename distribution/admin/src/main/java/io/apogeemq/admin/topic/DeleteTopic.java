@@ -17,6 +17,7 @@ public final class DeleteTopic {
 
     public static Command command() {
         return Command.named("deleteTopic", Subject.TOPICS)
+                .destructive()
                 .purpose("delete a topic and its messages")
                 .required("t", "topic", "name of the topic")
                 .required("c", "clusterName", "its cluster")

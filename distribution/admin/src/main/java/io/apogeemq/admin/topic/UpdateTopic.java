@@ -32,6 +32,7 @@ public final class UpdateTopic {
 
     public static Command command() {
         return Command.named("updateTopic", Subject.TOPICS)
+                .destructiveWith("attributes", "dropUnconsumed")
                 .purpose("create a topic or change its settings")
                 .with(OptionTexts.brokerOrCluster())
                 .required("t", "topic", "name of the topic")

@@ -54,6 +54,7 @@ public final class ChangeAcls {
 
     public static Command delete() {
         return Command.named("deleteAcl", Subject.USERS)
+                .destructive()
                 .purpose("delete rules of a user")
                 .with(forOneSubject())
                 .value("r", "resources", RESOURCES + " (default: all its rules)")

@@ -52,6 +52,7 @@ public final class ChangeUsers {
 
     public static Command delete() {
         return Command.named("deleteUser", Subject.USERS)
+                .destructive()
                 .purpose("delete a user with its rules")
                 .with(forOneUser())
                 .examples("-c DefaultCluster -u billing")
