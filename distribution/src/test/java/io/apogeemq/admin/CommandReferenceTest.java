@@ -2,54 +2,67 @@ package io.apogeemq.admin;
 
 import io.apogeemq.docs.ReferencePage;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.commons.cli.Option;
 import org.apache.commons.cli.OptionGroup;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The {@link ReferencePage} of mqadmin is what the commands say. */
 class CommandReferenceTest {
+    private static final String FULL_CONTEXT =
+            """
+            namesrvAddr=mq1:9876
+            controllerAddr=mq1:9878
+            clusterName=DefaultCluster
+            """;
+
     @Test
-    void isWhatTheCommandsSay() throws IOException {
+    void isWhatTheCommandsSay(@TempDir Path folder) throws IOException {
+        Context context =
+                Context.read(Files.writeString(folder.resolve(Context.FILE_NAME), FULL_CONTEXT));
         StringBuilder expected = new StringBuilder();
         for (Subject subject : Subject.values()) {
             expected.append("\n## ").append(subject.title()).append("\n\n");
             expected.append("| command | | options |\n|---|---|---|\n");
             for (Command command : CommandTable.complete().commands()) {
                 if (command.subject() == subject) {
-                    expected.append(row(command)).append('\n');
+                    expected.append(row(command, context)).append('\n');
                 }
             }
         }
 
-        expected.append(
-                "\n## Not offered\n\n| RocketMQ's command or option | why, and what to use |\n|---|---|\n");
-        for (NotOffered.Reason reason : NotOffered.COMMANDS) {
-            expected.append(missing(String.join("`, `", reason.names()), reason.text()));
-        }
-        for (NotOffered.MissingOption option : NotOffered.OPTIONS) {
-            expected.append(missing(option.command() + " --" + option.longName(), option.reason()));
-        }
-
-        new ReferencePage("mqadmin.md").put("commands", expected.toString()).check();
+        new ReferencePage("mqadmin.md")
+                .put("commands", expected.toString())
+                .put("notOffered", notOffered())
+                .check();
     }
 
-    private static String missing(String names, String reason) {
-        return "| `" + names + "` | " + reason.replaceAll("'(mq[^']+)'", "`$1`") + " |\n";
+    private static String notOffered() {
+        Stream<String> commands = NotOffered.COMMANDS.stream().flatMap(it -> it.names().stream());
+        Stream<String> options =
+                NotOffered.OPTIONS.stream().map(it -> it.command() + " --" + it.longName());
+        return Stream.concat(commands, options).collect(Collectors.joining("`, `", "`", "`"));
     }
 
-    private static String row(Command command) {
+    private static String row(Command command, Context context) {
         Set<String> options = new LinkedHashSet<>();
         for (Option option : command.options().getOptions()) {
             OptionGroup group = command.options().getOptionGroup(option);
+            Collection<Option> choices = group == null ? List.of(option) : group.getOptions();
+            boolean isRequired = group == null ? option.isRequired() : group.isRequired();
+            String emphasis = isRequired ? emphasis(command, choices, context) : "";
             options.add(
-                    group == null
-                            ? name(option, option.isRequired())
-                            : group.getOptions().stream()
-                                    .map(one -> name(one, group.isRequired()))
-                                    .collect(Collectors.joining(" or ")));
+                    choices.stream()
+                            .map(one -> emphasis + name(one) + emphasis)
+                            .collect(Collectors.joining(" or ")));
         }
         return "| `"
                 + command.name()
@@ -60,9 +73,17 @@ class CommandReferenceTest {
                 + " |";
     }
 
-    private static String name(Option option, boolean isRequired) {
+    /** Italics if a context supplies one of these required options, and otherwise bold. */
+    private static String emphasis(Command command, Collection<Option> choices, Context context) {
+        boolean isSupplied =
+                Destination.takesDefaults(command)
+                        && choices.stream()
+                                .anyMatch(it -> context.defaultOf(it.getLongOpt()).isPresent());
+        return isSupplied ? "*" : "**";
+    }
+
+    private static String name(Option option) {
         String shortName = option.getOpt() == null ? "" : "-" + option.getOpt() + "/";
-        String name = "`" + shortName + "--" + option.getLongOpt() + "`";
-        return isRequired ? "**" + name + "**" : name;
+        return "`" + shortName + "--" + option.getLongOpt() + "`";
     }
 }
