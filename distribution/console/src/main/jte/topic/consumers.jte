@@ -7,9 +7,12 @@
 @template.topic.frame(ui = ui, topic = input.topic(), tab = "consumers", content = @`
   <div id="consumers" data-live="5">
     @template.ui.problems(ui = ui, problems = view.problems())
+    @if(view.otherGroups() > 0)
+      @template.ui.notice(tone = "info", content = @`${ui.t("topic.otherGroups", view.otherGroups())}`)
+    @endif
     <section class="card">
       @if(view.consumers().total() == 0)
-        @template.ui.empty(title = ui.t("topic.noConsumers"), content = @`<p>${ui.t("topic.noConsumers.hint")}</p>`)
+        @template.ui.empty(title = ui.t(view.otherGroups() > 0 ? "topic.noOwnConsumers" : "topic.noConsumers"), content = @`<p>${ui.t("topic.noConsumers.hint")}</p>`)
       @else
         <div class="table-wrap">
           <table aria-label="${ui.t("topic.tab.consumers")}">

@@ -118,7 +118,10 @@ final class ModeProcessor implements RequestProcessor {
                             + mode.topic()
                             + "' has no mode: name the topic that the group consumes");
         }
-        if (isCopy) { // its topic comes later, and its group may have been forgotten as unused
+        if (isCopy && (reply.rights().isSuperUser() || topics.find(mode.topic()).isEmpty())) {
+            // Its topic comes later, and its group may have been forgotten as unused. Nobody is
+            // charged for it.
+            reply.rights().requireSuperUser();
             return;
         }
         if (topics.find(mode.topic()).isEmpty()) {

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -80,38 +81,30 @@ public final class TransactionAdmin {
         int most = Math.max(1, Math.min(asked.most(), MOST_PER_ANSWER));
         Sight sight = reply.rights().sight();
         List<OpenTransaction> found = new ArrayList<>();
-        long next = collect(Math.max(0, asked.queueOffset()), most, sight, found);
-        int open = halves.openCount();
-        if (!sight.isWhole()) {
-            boolean hasAll = asked.queueOffset() <= 0 && next == HalfMessages.NONE;
-            open = hasAll ? found.size() : Math.max(found.size(), countVisible(sight));
-        }
-        reply.succeedWith(new OpenTransactionList(open, found, next));
-    }
-
-    /** Among the {@value #MOST_READ} oldest. */
-    private int countVisible(Sight sight) {
-        List<OpenTransaction> found = new ArrayList<>();
-        collect(0, MOST_READ, sight, found);
-        return found.size();
-    }
-
-    /** Returns where to go on. */
-    private long collect(long from, int most, Sight sight, List<OpenTransaction> found) {
-        long next = halves.nextOpen(from);
+        long next = halves.nextOpen(Math.max(0, asked.queueOffset()));
+        var visible = new AtomicInteger();
+        long at = next;
+        // A user who sees a part also needs their number. It is counted on the first page, as far
+        // as the limit goes.
+        boolean counts = !sight.isWhole() && asked.queueOffset() <= 0;
         for (int read = 0;
-                next != HalfMessages.NONE && found.size() < most && read < MOST_READ;
+                at != HalfMessages.NONE && read < MOST_READ && (counts || found.size() < most);
                 read++) {
+            boolean isListed = found.size() < most;
             reader.read(
-                    next,
+                    at,
                     half -> {
-                        if (sight.hasTopic(half.record().addressedTopic())) {
+                        if (sight.hasTopic(half.record().addressedTopic())
+                                && visible.incrementAndGet() <= most) {
                             found.add(describe(half));
                         }
                     });
-            next = halves.nextOpen(next + 1);
+            at = halves.nextOpen(at + 1);
+            next = isListed ? at : next;
         }
-        return next;
+        reply.succeedWith(
+                new OpenTransactionList(
+                        sight.isWhole() ? halves.openCount() : visible.get(), found, next));
     }
 
     /** One that can't be read in time counts. */

@@ -43,7 +43,7 @@ public final class Transactions {
             OpenTransactionList part = open(brokerAddress, next, most - found.size());
             found.addAll(part.transactions());
             next = part.nextOffset();
-            open = part.open();
+            open = Math.max(part.open(), Math.max(open, found.size()));
         }
         return new OpenTransactionList(open, found, next);
     }

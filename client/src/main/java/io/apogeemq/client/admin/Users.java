@@ -79,12 +79,22 @@ public final class Users {
 
     /** Creates a user, or gives it this password, type and status. */
     public String put(String masterAddress, UserInfo user) {
-        boolean exists = fetch(masterAddress, user.username()).isPresent();
-        CommandHeader header =
+        return put(masterAddress, user, new UserRequestHeader(user.username()));
+    }
+
+    /** The same for a user from another broker. Its password is not new, so it may be short. */
+    public String putImported(String masterAddress, UserInfo user) {
+        return put(
+                masterAddress,
+                user,
                 out -> {
                     new UserRequestHeader(user.username()).write(out);
                     out.put(UserRequestHeader.IMPORTED, "true");
-                };
+                });
+    }
+
+    private String put(String masterAddress, UserInfo user, CommandHeader header) {
+        boolean exists = fetch(masterAddress, user.username()).isPresent();
         int code = exists ? AUTH_UPDATE_USER : AUTH_CREATE_USER;
         return calls.ask(
                         "copy of user '" + user.username() + "'",
@@ -169,7 +179,7 @@ public final class Users {
             byte[] sealed = askAbout("export", fromAddress, EXPORT_USER, name, NO_BODY).body();
             return askAbout("import", toMasterAddress, IMPORT_USER, name, sealed).remark();
         }
-        return put(toMasterAddress, user);
+        return putImported(toMasterAddress, user);
     }
 
     /** The user's passwords, encrypted once for each key of the broker. RocketMQ's brokers refuse this. */

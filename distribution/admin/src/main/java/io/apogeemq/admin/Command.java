@@ -73,12 +73,14 @@ public record Command(
 
         /** Ends the command with its action. */
         public Command runs(Consumer<Invocation> action) {
-            return new Command(subject, name, purpose, options, examples, false, destructive, action);
+            return new Command(
+                    subject, name, purpose, options, examples, false, destructive, action);
         }
 
         /** The same for a command that connects to no server. */
         public Command runsOffline(Consumer<Invocation> action) {
-            return new Command(subject, name, purpose, options, examples, true, destructive, action);
+            return new Command(
+                    subject, name, purpose, options, examples, true, destructive, action);
         }
     }
 }

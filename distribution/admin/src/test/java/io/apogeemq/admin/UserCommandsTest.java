@@ -231,6 +231,12 @@ class UserCommandsTest {
                         .contains("still use the old password: 127.0.0.1"));
         assertTrue(broker.canSend("careful", "first"));
 
+        // Between two rotations nobody has watched.
+        assertFails("still use", finish + " --quiet 3600 --wait 3");
+        broker.done("updateUser -u careful -p first" + ALL);
+        broker.done("updateUser -u careful --rotate -p second" + ALL);
+        assertFails("must watch for", finish + " --quiet 3");
+
         broker.done(finish + " --quiet 1 --wait 60");
         assertFalse(broker.canSend("careful", "first"));
 
@@ -259,6 +265,14 @@ class UserCommandsTest {
                             "updateUser -u strong --rotate -p 2")) {
                 assertFails("at least 12 characters", change + ALL);
             }
+            Files.writeString(home.resolve("short.secret"), "2");
+            assertFails(
+                    "at least 12 characters",
+                    "apply -f "
+                            + Files.writeString(
+                                    home.resolve("short.yaml"),
+                                    "users: {applied: {passwordFile: short.secret}}")
+                            + ALL);
             assertTrue(broker.canSend("weak", "1"));
             broker.done("updateUser -u weak -p 1" + ALL);
             Path saved =

@@ -104,7 +104,7 @@ class ChangeWalkTest {
             deleteKvConfig electMaster cleanBrokerMetadata addController removeController
             updateControllerConfig migrate archiveAdopt archiveRemove archiveForget archiveRelease
             copyUser copyAcl copyJobs topicMove topicSwitch brokerDrain sendMessage timerRecall produce
-            resumeCheckHalfMessage queryMsgById queryMsgByUniqueKey addNode removeNode spreadZones
+            resumeCheckHalfMessage queryMsgById queryMsgByUniqueKey addNode removeNode spreadZones writeContext
             """;
 
     /** It compares two sites, and has its own tests for a missing set. */

@@ -3,18 +3,24 @@ package io.apogeemq.console;
 import static io.apogeemq.console.ConsoleCluster.ROOT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.MqAdmin;
+import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.CapturedLog;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
+import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.access.AuditLog;
+import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.tls.ClientTls;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,6 +70,39 @@ class TeamsTest {
             assertEquals(1, apply("pay", text), text);
         }
         assertTrue(cluster.admin().topics().findRoute("ship-planted").isEmpty());
+    }
+
+    @Test
+    void aTeamStoresNoModeForAnInventedTopic() throws IOException {
+        Credentials user = addTeam("modes");
+        try (AdminClient team =
+                AdminClient.connect(cluster.nameServers(), it -> it.credentials(user))) {
+            var mode = new Setting("consume mode", "invented", "modes-billing", "PULL 0");
+            String master = team.cluster().masters().get(0).address();
+            assertEquals(
+                    ResponseCode.NO_PERMISSION,
+                    assertThrows(
+                                    BrokerRefusedException.class,
+                                    () -> team.growth().putSettings(master, List.of(mode)))
+                            .code());
+        }
+    }
+
+    @Test
+    void aTeamLearnsThatOthersReadItsTopicButNotWho() throws IOException {
+        Http browser = cluster.http().signedIn(addTeam("feed"));
+        String master = cluster.admin().cluster().masters().get(0).address();
+        browser.json("/api/v1/topics/feed-orders/messages", "hello");
+        cluster.admin().groups().update(master, SubscriptionGroupConfig.named("stranger"));
+        cluster.admin().cluster().contents(master).commit("stranger", "feed-orders", 0, 0);
+
+        for (String page :
+                List.of("/topics/feed-orders/consumers", "/topics/feed-orders/settings")) {
+            String text = browser.text(page);
+            assertTrue(
+                    text.contains("One group of another user reads") && !text.contains("stranger"),
+                    text);
+        }
     }
 
     @Test

@@ -247,7 +247,12 @@ public record TwoTeams(String nameServers, ClientTls tls, Http console, Path fol
                 assertFalse(text.contains(other.name + "-"), () -> command.name() + ": " + text);
             }
         }
-        assertFalse(run(team, "topicList --long").text.contains(other.name + "-"));
+        for (String command : List.of("topicList --long", "topicList -c")) {
+            Printed printed = run(team, command);
+            assertTrue(
+                    printed.exitCode == 0 && !printed.text.contains(other.name + "-"),
+                    printed::toString);
+        }
         for (String command :
                 List.of(
                         "topicStatus -t " + other.topic(),

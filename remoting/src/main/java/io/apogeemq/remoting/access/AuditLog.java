@@ -68,6 +68,7 @@ public final class AuditLog {
     private final Workers writer; // null: there is no audit log
     private final RecentRefusals recent;
     private final RecentRefusals recentUses;
+    private final RecentRefusals recentUsers;
     private final AtomicLong repeatedUses = new AtomicLong(); // since the last line of one
     private volatile Tolerated tolerated;
     private final LogThrottle warnings;
@@ -82,6 +83,7 @@ public final class AuditLog {
         this.writer = isEnabled ? thread.apply(MAX_QUEUED) : null;
         this.recent = new RecentRefusals(clock);
         this.recentUses = new RecentRefusals(clock);
+        this.recentUsers = new RecentRefusals(clock);
         this.tolerated = new Tolerated(clock);
         this.warnings = new LogThrottle(WARNING_INTERVAL, clock);
     }
@@ -150,7 +152,9 @@ public final class AuditLog {
             return;
         }
         long key = key(user, from, request.hashCode(), 31 * event.hashCode() + topic.hashCode());
-        if (recentUses.isNew(key) && recentUses.takeLine()) {
+        // One user can use up the lines, but can't hide another.
+        boolean isFirstOfUser = recentUsers.isNew(key(user, from, 0, event.hashCode()));
+        if ((recentUses.isNew(key) && recentUses.takeLine()) || isFirstOfUser) {
             long unlogged = repeatedUses.getAndSet(0);
             write(
                     event,

@@ -7,7 +7,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.user.OldPasswordClients;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,21 +16,28 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Who still signs with the previous password of a rotation: for each user, the {@value #MAX_CLIENTS} clients that did so last.
- * Only such requests come here.
  *
- * <p>Threads: safe for any thread; each user's watch is guarded by itself.
+ * <p>Threads: safe for any thread.
+ *
+ * <p>Hot path: only requests with such a password come here. Those of a client that was just noted take no lock.
  */
 final class OldPasswordUses {
     private static final int MAX_CLIENTS = 100;
     private static final int MAX_GROUP_CHARS = 255;
+    private static final long PRECISION_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The last is the producer group of a compact send. */
     private static final List<String> GROUP_FIELDS = List.of("consumerGroup", "producerGroup", "a");
 
     private record Client(IpAddress from, String group) {}
 
-    /** @param lastNanos the oldest first */
-    private record Watch(Secret password, long sinceNanos, Map<Client, Long> lastNanos) {}
+    private record Watch(Secret password, long sinceNanos, Map<Client, Long> lastNanos) {
+        /** An equal password that is another object may have been the only one meanwhile, and so was not watched. */
+        @SuppressWarnings("ReferenceEquality")
+        boolean isOf(Secret other) {
+            return password == other;
+        }
+    }
 
     private final Clock clock;
     private final Map<String, Watch> byUser = new ConcurrentHashMap<>();
@@ -41,12 +48,15 @@ final class OldPasswordUses {
 
     void note(Sender sender, RemotingCommand request) {
         var client = new Client(sender.address(), groupIn(request));
-        Watch watch = watchOf(sender.name(), sender.secret());
-        synchronized (watch) {
-            watch.lastNanos.remove(client);
-            watch.lastNanos.put(client, clock.nanoTime());
-            if (watch.lastNanos.size() > MAX_CLIENTS) {
-                watch.lastNanos.remove(watch.lastNanos.keySet().iterator().next());
+        Map<Client, Long> lastNanos = watchOf(sender.name(), sender.secret()).lastNanos;
+        long now = clock.nanoTime();
+        Long last = lastNanos.get(client);
+        if (last == null || now - last >= PRECISION_NANOS) {
+            lastNanos.put(client, now);
+            if (lastNanos.size() > MAX_CLIENTS) {
+                lastNanos.entrySet().stream()
+                        .min(Comparator.comparingLong(it -> it.getValue() - now))
+                        .ifPresent(it -> lastNanos.remove(it.getKey()));
             }
         }
     }
@@ -59,15 +69,12 @@ final class OldPasswordUses {
         }
         Watch watch = watchOf(user, previous.get());
         List<OldPasswordClients.Client> clients = new ArrayList<>();
-        synchronized (watch) {
-            watch.lastNanos.forEach(
-                    (client, nanos) ->
-                            clients.add(
-                                    new OldPasswordClients.Client(
-                                            client.from.toString(),
-                                            client.group,
-                                            millisSince(nanos))));
-        }
+
+        watch.lastNanos.forEach(
+                (client, nanos) ->
+                        clients.add(
+                                new OldPasswordClients.Client(
+                                        client.from.toString(), client.group, millisSince(nanos))));
         return new OldPasswordClients(true, millisSince(watch.sinceNanos), clients);
     }
 
@@ -76,12 +83,19 @@ final class OldPasswordUses {
     }
 
     private Watch watchOf(String user, Secret password) {
-        return byUser.compute(
-                user,
-                (name, known) ->
-                        known != null && known.password.equals(password)
-                                ? known
-                                : new Watch(password, clock.nanoTime(), new LinkedHashMap<>()));
+        Watch present = byUser.get(user);
+        return present != null && present.isOf(password)
+                ? present
+                : byUser.compute(user, (name, known) -> renewed(known, password));
+    }
+
+    private Watch renewed(Watch known, Secret password) {
+        if (known == null || !known.password.equals(password)) {
+            return new Watch(password, clock.nanoTime(), new ConcurrentHashMap<>());
+        }
+        return known.isOf(password)
+                ? known
+                : new Watch(password, clock.nanoTime(), known.lastNanos);
     }
 
     private static String groupIn(RemotingCommand request) {

@@ -150,6 +150,7 @@ public final class Doctor {
     private Diagnosis judge(ClusterFacts cluster, Findings findings) {
         if (cluster.topology().isLimited()) {
             CHECKS_OF_A_TEAM.forEach(check -> check.run(cluster, findings));
+            findings.removeDenied();
             findings.add(Finding.of(Kind.LIMITED_VIEW, Severity.NOTE, About.CLUSTER));
             cluster.topology().layout().ifPresent(any -> findings.speakOfNodes());
             return findings.diagnosis(survey.nameServers());

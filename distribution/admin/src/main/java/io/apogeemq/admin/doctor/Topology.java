@@ -39,9 +39,10 @@ public record Topology(
         return NodeLayout.of(nodes, registry.brokers());
     }
 
-    /** Whether the brokers tell this user only about its own topics and groups. */
+    /** Whether all brokers tell this user only about its own topics and groups. */
     boolean isLimited() {
-        return settings.stream().anyMatch(Asked::isWithheld);
+        return settings.stream().anyMatch(Asked::isWithheld)
+                && settings.stream().noneMatch(it -> it.answer().isPresent());
     }
 
     /** The nodes whose controllers are members of their group. While they move, more of them run. */

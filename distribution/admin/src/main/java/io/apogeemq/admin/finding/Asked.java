@@ -63,7 +63,7 @@ public final class Asked<T> {
         return rows;
     }
 
-    /** Whether {@link #whole} has failed. It counts as a denial, but no check misses the answer. */
+    /** Whether {@link #whole} has failed. It counts as a denial. */
     public boolean isWithheld() {
         return failure instanceof Withheld;
     }
@@ -106,7 +106,7 @@ public final class Asked<T> {
 
     /** The answer that a check needs. Without one, the check is recorded as not made. */
     public Optional<T> neededFor(Kind check, Findings findings) {
-        if (failure != null && !isWithheld()) {
+        if (failure != null) {
             findings.unchecked(check, reason(), server);
         }
         return answer();

@@ -60,6 +60,11 @@ public final class Findings {
         excuse(Unchecked.Reason.NO_ANSWER, isExplained);
     }
 
+    /** Takes back the checks for which the user lacks a right. */
+    public void removeDenied() {
+        excuse(Unchecked.Reason.NOT_ALLOWED, any -> true);
+    }
+
     /** Takes back all checks that were not made on these servers, whatever the reason. */
     public void excuse(Predicate<String> servers) {
         gaps.keySet().forEach(reason -> excuse(reason, servers));

@@ -89,7 +89,7 @@ record UsersFile(List<UserInfo> users, List<AclInfo> acls) implements JsonBody {
         Map<String, List<AclInfo>> byUser =
                 acls.stream().collect(Collectors.groupingBy(AclInfo::username));
         for (UserInfo user : users.stream().filter(it -> isMeant.test(it.username())).toList()) {
-            String warning = brokers.put(address, user);
+            String warning = brokers.putImported(address, user);
             if (!warning.isEmpty()) {
                 warnings.accept(address + ": " + warning);
             }

@@ -5,6 +5,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.census.TopicReaders;
+import io.apogeemq.admin.census.VisibleNames;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.client.admin.Topics;
 import io.apogeemq.common.topic.TopicName;
@@ -47,7 +48,11 @@ public final class TopicList {
         }
         SortedSet<String> names = call.admin().topics().names();
         if (call.arguments().has("clusterModel")) {
-            printWithGroups(call, names);
+            printWithGroups(
+                    call,
+                    VisibleNames.areLimited(call.admin())
+                            ? VisibleNames.topics(call.admin(), call.fanout())
+                            : names);
             return;
         }
         call.answerMembers(

@@ -184,6 +184,8 @@ public final class Entrance implements Handler, AutoCloseable {
                         return refused.apply(refusal);
                     }
                     endTurn.run();
+                    // Programs with the same password share a session, also from other addresses.
+                    audit.note("sign-in", name, IpAddress.of(peer), "console", "");
                     return admitted.apply(desk);
                 };
         Lane lane = turns.slowed(name, IpAddress.of(peer));
@@ -206,7 +208,7 @@ public final class Entrance implements Handler, AutoCloseable {
                         "console sign-in user={} peer={}",
                         given.get().accessKey(),
                         peer.getHostAddress());
-                audit.note("sign-in", given.get().accessKey(), IpAddress.of(peer), "console", "");
+
                 return sessions.open(token, given.get(), newcomer);
             }
             newcomer.close();

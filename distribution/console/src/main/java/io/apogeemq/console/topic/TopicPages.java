@@ -1,6 +1,7 @@
 package io.apogeemq.console.topic;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -93,7 +95,10 @@ public final class TopicPages {
                     List<Symptom> symptoms) {}
 
     /** The groups of a topic. */
-    public record Consumers(Page<Consumer> consumers, List<String> problems) {}
+    public record Consumers(
+            Page<Consumer> consumers,
+            @Doc("Further groups, on which the user has no right") long otherGroups,
+            List<String> problems) {}
 
     /** A connected producer. */
     public record Producer(
@@ -116,7 +121,8 @@ public final class TopicPages {
             List<Setting> brokers,
             List<String> problems,
             @PageOnly long messages,
-            @PageOnly List<String> groups) {}
+            @PageOnly List<String> groups,
+            @PageOnly long otherGroups) {}
 
     /** One broker name in the route that clients get. */
     public record Hop(
@@ -243,7 +249,27 @@ public final class TopicPages {
                                     parts.stream().anyMatch(TopicLag::isBroadcasting),
                                     summary.map(GroupSummary::symptoms).orElse(List.of())));
                 });
-        return new Consumers(query.paging().of(all, CONSUMER_COLUMNS, "-lag"), brokers.problems());
+        return new Consumers(
+                query.paging().of(all, CONSUMER_COLUMNS, "-lag"),
+                otherGroups(topic),
+                brokers.problems());
+    }
+
+    /** A team must not take its topic for unused, and delete what another has not read. */
+    private long otherGroups(String topic) {
+        GroupDirectory own = groups.get();
+        if (!own.isLimited()) {
+            return 0;
+        }
+        return roster
+                .of(topic)
+                .ask(it -> admin.topics().groupsOn(it.address(), topic))
+                .values()
+                .stream()
+                .flatMap(Set::stream)
+                .distinct()
+                .filter(it -> !GroupName.isSystem(it) && own.find(it).isEmpty())
+                .count();
     }
 
     private Producers producers(Query query) {
@@ -290,7 +316,8 @@ public final class TopicPages {
                 groups.get().groups().stream()
                         .filter(group -> group.topics().contains(topic))
                         .map(GroupSummary::group)
-                        .toList());
+                        .toList(),
+                otherGroups(topic));
     }
 
     private static Setting setting(String brokerName, TopicConfig config) {
