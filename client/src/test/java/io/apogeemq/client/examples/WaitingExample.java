@@ -28,12 +28,17 @@ public final class WaitingExample {
     public static TransactionProducer startPayments(String nameServers, Payments database) {
         return TransactionProducer.builder()
                 .sending(Producer.builder().nameServers(nameServers).group("payments"))
-                .checker(
-                        message ->
-                                database.hasMessage(message.msgId())
-                                        ? TransactionState.COMMIT
-                                        : TransactionState.ROLLBACK)
+                .checker(message -> check(message, database))
                 .build();
+    }
+
+    static TransactionState check(MessageExt message, Payments database) {
+        // The database must abort its transactions well before these two minutes are over.
+        boolean mayStillRun = System.currentTimeMillis() - message.bornTimestamp() < 120_000;
+        if (database.hasMessage(message.msgId())) {
+            return TransactionState.COMMIT;
+        }
+        return mayStillRun ? TransactionState.UNKNOWN : TransactionState.ROLLBACK;
     }
 
     public static void pay(TransactionProducer producer, Payments database, String orderId) {

@@ -143,6 +143,12 @@ abstract class ExampleScenarios {
                 },
                 () -> "nothing shipped of " + database.size() + " orders");
 
+        database.isSlow = true;
+        WaitingExample.pay(payments, database, "slow");
+        Deadline.await(
+                () -> shipped.contains("slow"),
+                () -> "the checker has rolled back a running transaction");
+
         shipping.close();
         payments.close();
         producer.close();
@@ -150,14 +156,21 @@ abstract class ExampleScenarios {
 
     private static final class Payments implements WaitingExample.Payments {
         private final Map<String, String> orders = new ConcurrentHashMap<>(); // by message id
+        private final Map<String, Integer> questions = new ConcurrentHashMap<>();
+        volatile boolean isSlow;
 
         @Override
         public void insert(String orderId, String messageId) {
+            // A second question shows that the broker has taken the first answer.
+            Deadline.await(
+                    () -> !isSlow || questions.getOrDefault(messageId, 0) >= 2,
+                    () -> "the broker asks no more");
             orders.put(messageId, orderId);
         }
 
         @Override
         public boolean hasMessage(String messageId) {
+            questions.merge(messageId, 1, Integer::sum);
             return orders.containsKey(messageId);
         }
 
