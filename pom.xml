@@ -75,7 +75,7 @@
         <selenium.version>4.53.0</selenium.version>
         <opentelemetry.version>1.68.0</opentelemetry.version>
         <opentelemetry.agent.version>2.20.1</opentelemetry.agent.version>
-        <micrometer.version>1.15.12</micrometer.version>
+        <micrometer.version>1.16.9</micrometer.version>
         <h2.version>2.3.232</h2.version>
         <postgresql.version>42.7.13</postgresql.version>
         <mariadb.version>3.5.6</mariadb.version>
