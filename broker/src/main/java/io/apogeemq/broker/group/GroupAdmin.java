@@ -304,8 +304,13 @@ final class GroupAdmin {
         var header = request.fields().as(DeleteSubscriptionGroupRequestHeader.class);
         confirmations.requireReplicas();
         String group = header.groupName();
-        if (groups.remove(group, holdings.deletingGroup(group, header.cleanOffset()))) {
-            log.info("group deleted group={} withOffsets={}", group, header.cleanOffset());
+        boolean withOffsets =
+                header.cleanOffset()
+                        || request.fields()
+                                .booleanOr(
+                                        DeleteSubscriptionGroupRequestHeader.REMOVE_OFFSET, false);
+        if (groups.remove(group, holdings.deletingGroup(group, withOffsets))) {
+            log.info("group deleted group={} withOffsets={}", group, withOffsets);
         }
         holdings.groupDeleted(group);
         confirmations.answer(reply);

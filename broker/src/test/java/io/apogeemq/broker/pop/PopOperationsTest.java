@@ -187,24 +187,20 @@ class PopOperationsTest extends WithOneBroker {
         assertNotEquals(SUCCESS, group.change(popped.get(1).receipt(), 0).code());
     }
 
-    @Test
-    void aGroupThatIsDeletedWithItsOffsetsBeginsAnew() {
-        Popper group = Popper.of(broker, "Dropped", 1);
+    @ParameterizedTest
+    @ValueSource(strings = {"cleanOffset", "removeOffset"})
+    void aGroupThatIsDeletedWithItsOffsetsBeginsAnew(String field) {
+        Popper group = Popper.of(broker, "Dropped" + field, 1);
         group.setMode("POP");
         group.send(0, "failed", "leased");
         group.fail(group.pop().get(0));
         awaitThat(() -> group.committed(0) == 1); // the retry is made
-        assertTrue(modes().contains("DroppedGroup"));
+        assertTrue(modes().contains(group.group()));
 
-        group.admin(
-                RequestCode.DELETE_SUBSCRIPTIONGROUP,
-                "groupName",
-                group.group(),
-                "cleanOffset",
-                true);
+        group.admin(RequestCode.DELETE_SUBSCRIPTIONGROUP, "groupName", group.group(), field, true);
 
         assertEquals(List.of("failed", "leased"), bodies(group.next()));
-        assertFalse(modes().contains("DroppedGroup"));
+        assertFalse(modes().contains(group.group()));
     }
 
     private static String modes() {

@@ -138,7 +138,12 @@ public final class Groups {
                 "deletion of group '" + group + "'",
                 brokerAddress,
                 RequestCode.DELETE_SUBSCRIPTIONGROUP,
-                new DeleteSubscriptionGroupRequestHeader(group, withOffsets));
+                out -> {
+                    new DeleteSubscriptionGroupRequestHeader(group, withOffsets).write(out);
+                    if (withOffsets) {
+                        out.put(DeleteSubscriptionGroupRequestHeader.REMOVE_OFFSET, "true");
+                    }
+                });
     }
 
     /**

@@ -8,4 +8,7 @@ import io.apogeemq.remoting.command.BoundHeader;
  * <p>Source: wire spec, requests-admin, "Consumer groups and progress".
  */
 public record DeleteSubscriptionGroupRequestHeader(String groupName, boolean cleanOffset)
-        implements BoundHeader {}
+        implements BoundHeader {
+    /** What RocketMQ 4.9 calls {@code cleanOffset}. */
+    public static final String REMOVE_OFFSET = "removeOffset";
+}
