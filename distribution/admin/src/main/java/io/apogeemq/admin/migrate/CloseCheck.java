@@ -33,6 +33,9 @@ public final class CloseCheck {
     /** A server notes each client once a minute, and a connected one sends a heartbeat every 30 s. */
     private static final int QUIET_SECONDS = 120;
 
+    /** In less time, a client that is still refused could go unnoticed. */
+    private static final int MIN_QUIET_SECONDS = 90;
+
     private static final int MAX_QUIET_SECONDS = 30 * 24 * 3600;
 
     /** @param sets the replica sets that have it with these rules */
@@ -68,7 +71,13 @@ public final class CloseCheck {
 
     private static void run(Invocation call) {
         long quietMillis =
-                1000L * call.arguments().intOr("quiet", QUIET_SECONDS, 0, MAX_QUIET_SECONDS);
+                1000L
+                        * call.arguments()
+                                .intOr(
+                                        "quiet",
+                                        QUIET_SECONDS,
+                                        MIN_QUIET_SECONDS,
+                                        MAX_QUIET_SECONDS);
         Look look = Waiting.until(call, () -> look(call, quietMillis), Look::canClose);
         List<User> users = users(call);
         call.answerMembers(

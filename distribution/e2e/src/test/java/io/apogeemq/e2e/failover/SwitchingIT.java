@@ -131,7 +131,8 @@ class SwitchingIT {
         follow("beside");
         run(
                 "settings",
-                "for node in mq1 mq2 mq3; do printf 'transactionTimeOut=500\\ntransactionCheckInterval=1000\\n' >> cluster/$node/node.conf; done");
+                "for node in mq1 mq2 mq3; do printf 'transactionTimeOut=500\\ntransactionCheckInterval=1000\\nclientRouteInterval=%d\\n' >> cluster/$node/node.conf; done"
+                        .formatted(INTERVAL.toMillis()));
         run("set-up", block("set-up").replaceFirst("mqadmin initCluster .*", ""));
         assertRefused(
                 "topicSwitch -t apache4-spread", "has not registered|No topic route|no route");
@@ -227,6 +228,7 @@ class SwitchingIT {
         try (OsProcess client = OsProcess.start("ons", folder, Map.of(), command)) {
             assertEquals(0, client.awaitExit(Deadline.LONG), client::toString);
         }
+        run("untimed", "mqadmin deleteSubGroup -c Nodes -r true -g GID_timed");
     }
 
     @Test
@@ -235,11 +237,9 @@ class SwitchingIT {
         traffic.step("drain");
         run(
                 "retire",
-                "mqadmin deleteSubGroup -c DefaultCluster -r true -g "
+                "for cluster in DefaultCluster Nodes; do mqadmin deleteSubGroup -c $cluster -r true -g "
                         + STOPPED
-                        + "; mqadmin skipAccumulatedMessage -g "
-                        + STOPPED
-                        + " -t apache4-single || true");
+                        + "; done");
         follow("drain-old");
 
         traffic.step("gone");
@@ -255,14 +255,15 @@ class SwitchingIT {
         traffic.step("users");
         run(
                 "user",
-                "printf 'a long password' > shop.secret\nmqadmin createUser -u shop --passwordFile shop.secret -t Super");
+                "printf a-long-password > shop.secret\nmqadmin createUser -u shop --passwordFile shop.secret\n"
+                        + "mqadmin createAcl -s User:shop -r 'Topic:*,Group:*' -a All -d Allow");
         assertRefused(
                 "closeCheck",
-                "shop, Super, on mq-a, mq-b, mq-c.*not signed.*connected without TLS");
+                "shop, Normal, on mq-a, mq-b, mq-c.*not signed.*connected without TLS");
         traffic.redeployInTurn(
                 site(
                         NODES,
-                        new Credentials("shop", "a long password"),
+                        new Credentials("shop", "a-long-password"),
                         ThreeNodes.optionsOfApachesClient(folder)));
 
         traffic.step("close");
@@ -350,7 +351,7 @@ mqadmin topicSwitch -t %1$s --stop
                                 "mqadmin topicSwitch",
                                 "mqadmin topicSwitch --routeWait "
                                         + INTERVAL.multipliedBy(4).toSeconds())
-                        .replace("mqadmin closeCheck", "mqadmin closeCheck --quiet 5");
+                        .replace("mqadmin closeCheck", "mqadmin closeCheck --quiet 90");
     }
 
     private void follow(String procedure) throws IOException {
