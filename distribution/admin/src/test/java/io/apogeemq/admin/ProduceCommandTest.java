@@ -317,7 +317,7 @@ class ProduceCommandTest {
 
     @Test
     void theMessagesOfASourceQueueStayTogetherUnlessTheyChooseTheirOwn() {
-        create("copied -r 4 -w 4");
+        create("lanes -r 4 -w 4");
         String lines =
                 IntStream.range(0, 300)
                         .mapToObj(
@@ -329,11 +329,11 @@ class ProduceCommandTest {
                                                         it < 270 ? "" : ",\"messageGroup\":\"g\""))
                         .collect(Collectors.joining("\n"));
 
-        produce(lines, "copied --input json").assertSucceeded();
+        produce(lines, "lanes --input json").assertSucceeded();
 
         Map<String, Set<Integer>> queues = new TreeMap<>();
         Map<String, Integer> latest = new TreeMap<>();
-        for (JsonObject message : stored("copied", 300)) {
+        for (JsonObject message : stored("lanes", 300)) {
             int number = Integer.parseInt(message.requireString("body"));
             String lane = number < 270 ? "" + number % 3 : "g";
             queues.computeIfAbsent(lane, any -> new TreeSet<>()).add(message.requireInt("queueId"));
@@ -363,7 +363,7 @@ class ProduceCommandTest {
                     "NO_PERMISSION",
                     broker.runAs("onlyPub", "hush-hush", "consume -t orders --follow"));
             assertEnds(1, "Nothing is confirmed", broker.runAs("onlySub", "hush-hush", send));
-            assertEnds(1, "onlySub", broker.runAs("onlySub", "hush-hush", "topicList --long"));
+            assertTrue(broker.runAs("onlySub", "hush-hush", "topicList --long").out().contains("orders"));
             CommandLineRun.assertDone(broker.runAs("onlyPub", "hush-hush", send));
             assertEquals(
                     new CommandLineRun(0, "hello\n", ""),

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.admin.MqAdmin;
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.CapturedLog;
 import io.apogeemq.common.Live;
@@ -27,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -102,6 +105,42 @@ class TeamsTest {
             assertTrue(
                     text.contains("One group of another user reads") && !text.contains("stranger"),
                     text);
+        }
+    }
+
+    @Test
+    void aConsumerThatLosesItsPasswordWhileItWaitsIsBlamedForNoRight() throws IOException {
+        Credentials user = addTeam("turn");
+        Http root = cluster.http().as(ROOT);
+        var received = new AtomicInteger();
+        try (var traffic = new Traffic(cluster.admin(), cluster.nameServers(), user);
+                PushConsumer consumer =
+                        traffic.consumer("turn-billing", "turn-orders")
+                                .listener(
+                                        any -> {
+                                            received.incrementAndGet();
+                                            return ConsumeResult.SUCCESS;
+                                        })
+                                .build();
+                var log = new CapturedLog(AuditLog.LOGGER)) {
+            traffic.send("turn-orders", "first");
+            Deadline.await(() -> received.get() > 0, () -> consumer.group() + " got nothing");
+            root.json("/api/v1/users/turn", "rotation=start&password=the-next-password");
+            traffic.send("turn-orders", "second");
+            assertTrue(root.text("/api/v1/users/turn").contains("127.0.0.1 in group 'shop'"));
+            assertEquals(
+                    409,
+                    root.post("/api/v1/users/turn", "rotation=finish&whenUnused=true")
+                            .statusCode());
+
+            root.json("/api/v1/users/turn", "rotation=finish");
+            root.json("/api/v1/topics/turn-orders/messages", "wakes a pull");
+
+            Deadline.await(
+                    () -> log.lines().toString().contains("sign with its present password"),
+                    log.lines()::toString);
+            String said = log.lines() + root.text("/api/v1/doctor");
+            assertFalse(said.contains("needs Sub"), said);
         }
     }
 

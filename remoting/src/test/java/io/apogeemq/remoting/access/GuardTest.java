@@ -398,7 +398,7 @@ class GuardTest {
         start(ON, INNER, FAR_ADMINS);
 
         assertEquals(new Identity(AccessMode.ENFORCING, "", false, false), whoIs(NONE));
-        assertEquals(new Identity(AccessMode.ENFORCING, "alice", false, false), whoIs(ALICE));
+        assertEquals(new Identity(AccessMode.ENFORCING, "alice", false, false, true), whoIs(ALICE));
         assertEquals(new Identity(AccessMode.ENFORCING, "root", true, false), whoIs(ROOT));
         assertStranger("wrong", server.call(new Credentials("root", "guess"), WHO_AM_I, ""));
         server.isLogOnly = true;
