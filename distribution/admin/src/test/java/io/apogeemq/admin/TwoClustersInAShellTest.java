@@ -31,7 +31,7 @@ class TwoClustersInAShellTest {
             replaceNode,standbyPromote,standbyRejoin,standbyForget,migrate,topicDivert,topicMove
             brokerDrain,updateBrokerConfig,updateTopicList,updateSubGroupList,importMetadata
             updateTopic -a +retention=1h,updateTopic --dropUnconsumed
-            updateSubGroup -q 0,updateSubGroup --attributes +broadcast=true,backup --keep 1
+            updateSubGroup -q 0,updateSubGroup --attributes +broadcast=true,backup --keep 1,backup --makeRoom
             copyJobs --forget a,copyJobs --release a,topicExpand --ignoreGroup a,topicExpand --force
             topicSwitch --ignoreGroup a,topicSwitch --force
             foundCluster --force,foundCluster --restored,foundCluster --longest,foundCluster --without a

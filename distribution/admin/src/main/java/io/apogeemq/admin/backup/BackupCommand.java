@@ -70,11 +70,15 @@ public final class BackupCommand {
 
     public static Command command() {
         return Command.named("backup", Subject.CLUSTER)
-                .destructiveWith("keep")
+                .destructiveWith("keep", "makeRoom")
                 .purpose("copy what is new on running masters into a folder, for mqstore restore")
                 .with(OptionTexts.brokerOrCluster())
                 .required("d", "dir", "gets one folder per broker name")
                 .value("keep", "delete all but so many backups (default: keep all)")
+                .flag(
+                        null,
+                        "makeRoom",
+                        "on a full disk, delete the oldest backups, but no set's newest sound one")
                 .with(ReadRate.option())
                 .flag("v", "verify", "read what was copied before, and fetch damaged parts again")
                 .examples(
@@ -91,7 +95,11 @@ public final class BackupCommand {
                         arguments.intOr("keep", Integer.MAX_VALUE, 1, Integer.MAX_VALUE),
                         arguments.has("verify"),
                         ReadRate.bytesPerSecond(arguments),
-                        BackupRun.CHUNK_BYTES);
+                        BackupRun.CHUNK_BYTES,
+                        arguments.has("makeRoom")
+                                ? new BackupRoom(
+                                        parent, parent.toFile()::getUsableSpace, call::warn)
+                                : BackupRun.Room.AS_IT_IS);
         Map<String, Taken> taken = new TreeMap<>();
         Map<String, String> failures = new TreeMap<>();
         for (String target : targets(call)) {

@@ -85,6 +85,12 @@ public final class BackupFolder {
         return folder;
     }
 
+    /** Whether a run has ever written there. */
+    static boolean isOne(Path directory) {
+        return Files.isDirectory(directory.resolve("log"))
+                && Files.exists(directory.resolve("lock"));
+    }
+
     Path directory() {
         return directory;
     }
@@ -222,6 +228,10 @@ public final class BackupFolder {
         return chunk;
     }
 
+    void deletePartial() throws IOException {
+        files.delete(partial);
+    }
+
     /** Completes a backup whose chunks were added. */
     void commit(Manifest backup, byte[] packedTables) throws IOException {
         files.forceDirectory(logDir);
@@ -240,8 +250,8 @@ public final class BackupFolder {
         files.forceDirectory(directory);
     }
 
-    /** Deletes all but the newest backups, and the chunks that none of these has. */
-    void prune(int keptCount) throws IOException {
+    /** Deletes all but the newest backups, and the chunks that none of these has, unless they are wanted. */
+    void prune(int keptCount, Set<Chunk> wanted) throws IOException {
         NavigableSet<Integer> kept = numbers();
         while (kept.size() > keptCount) {
             int oldest = kept.pollFirst();
@@ -250,6 +260,7 @@ public final class BackupFolder {
         }
         files.forceDirectory(directory);
         Set<Chunk> unused = new HashSet<>(chunks());
+        unused.removeAll(wanted);
         for (int number : kept) {
             Optional<Manifest> backup = intactManifest(number);
             if (backup.isEmpty()) {

@@ -7,6 +7,7 @@ import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Lists the backups of a folder, each with its first damaged file. */
 public final class BackupList {
@@ -50,6 +51,22 @@ public final class BackupList {
         }
         table.print(out);
         return isSound;
+    }
+
+    /** The number of the newest backup without damage. */
+    OptionalInt newestSound() throws IOException {
+        for (int number : folder.numbers().descendingSet()) {
+            try {
+                Manifest backup = folder.manifest(number);
+                folder.packedTables(backup);
+                if (damage(backup).isEmpty()) {
+                    return OptionalInt.of(number);
+                }
+            } catch (DamagedBackup e) {
+                // An older one may be sound.
+            }
+        }
+        return OptionalInt.empty();
     }
 
     private Optional<String> damage(Manifest backup) throws IOException {

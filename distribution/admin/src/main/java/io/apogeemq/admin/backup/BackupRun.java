@@ -7,9 +7,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -22,13 +25,25 @@ final class BackupRun {
     /** The most that an interruption wastes. */
     static final int CHUNK_BYTES = 64 << 20;
 
+    /** For the manifest, and for the blocks of the files. */
+    static final int SPARE_BYTES = 16 << 20;
+
     private static final int MAX_SESSIONS = 5;
 
     /**
      * @param keptCount how many backups the folder keeps
      * @param verifies whether chunks that the folder has already are read
      */
-    record Choices(int keptCount, boolean verifies, long bytesPerSecond, int chunkBytes) {}
+    record Choices(
+            int keptCount, boolean verifies, long bytesPerSecond, int chunkBytes, Room room) {}
+
+    /** Is asked before a run copies what is new. */
+    interface Room {
+        Room AS_IT_IS = (own, bytes, wanted) -> {};
+
+        /** @param wanted the chunks of that folder that the run may use */
+        void make(BackupFolder own, long bytes, Set<Chunk> wanted) throws IOException;
+    }
 
     private final BackupFolder folder;
     private final BackupSession.Broker broker;
@@ -61,7 +76,7 @@ final class BackupRun {
                     Manifest backup =
                             take(new BackupSession(broker, choices.bytesPerSecond), previous);
                     previous.ifPresent(it -> warnOfBreak(it, backup));
-                    folder.prune(choices.keptCount);
+                    folder.prune(choices.keptCount, Set.of());
                     return backup;
                 } catch (BackupSession.Expired e) {
                     warnings.accept(e.getMessage() + ", continuing with what the broker has");
@@ -118,6 +133,7 @@ final class BackupRun {
         Map<Long, List<Chunk>> byStart =
                 folder.chunks().stream().collect(Collectors.groupingBy(Chunk::from));
         long at = chunks.isEmpty() ? session.logStart() : chunks.get(chunks.size() - 1).to();
+        makeRoom(chunks, at, session.logEnd(), tables.length);
         while (at < session.logEnd()) {
             Chunk next = next(session, at, byStart.getOrDefault(at, List.of()));
             chunks.add(next);
@@ -135,6 +151,23 @@ final class BackupRun {
                         chunks);
         folder.commit(backup, tables);
         return backup;
+    }
+
+    /** What an interrupted run has copied is most likely used again. */
+    private void makeRoom(List<Chunk> shared, long from, long logEnd, int tableBytes)
+            throws IOException {
+        Set<Chunk> wanted = new HashSet<>(shared);
+        long bytes = logEnd - from;
+        long at = from;
+        for (Chunk chunk :
+                folder.chunks().stream().sorted(Comparator.comparingLong(Chunk::from)).toList()) {
+            if (chunk.from() == at && chunk.to() <= logEnd) {
+                wanted.add(chunk);
+                bytes -= chunk.bytes();
+                at = chunk.to();
+            }
+        }
+        choices.room.make(folder, bytes + tableBytes + SPARE_BYTES, wanted);
     }
 
     /** The saved chunks with which the broker's log begins. The last record of each proves their {@link CommonHistory}. */

@@ -2,7 +2,6 @@ package io.apogeemq.admin.backup;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.output.TimeText;
-import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.common.error.ShellQuoting;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
@@ -58,20 +57,11 @@ public final class NodeRestore {
         }
         boolean isSound = true;
         try {
-            for (ReplicaSet own : node.sets()) {
-                if (!own.model().isEmpty() && !SetBackup.isIn(backups.resolve(own.brokerName()))) {
-                    continue; // it may have been added after the backup
-                }
-                BrokerConfig broker = node.broker(own);
-                var set = SetBackup.find(backups, broker, until);
+            for (SetBackup set : find(until)) {
                 sets.put(
                         set,
-                        new StoreSwap(new StoreLayout(set.store(), broker.store().commitLogDir())));
-            }
-            if (sets.isEmpty() && !node.sets().isEmpty()) {
-                throw new CommandFailed(
-                        "'%s' has no backup of this node's replica sets; name the folder of 'mqadmin backup -d'"
-                                .formatted(backups));
+                        new StoreSwap(
+                                new StoreLayout(set.store(), set.broker().store().commitLogDir())));
             }
             requireSpace();
             Map<SetBackup, StoreLayout> targets = new LinkedHashMap<>();
@@ -98,6 +88,37 @@ public final class NodeRestore {
         out.println(
                 "If other nodes still have their stores, the sets wait until 'mqadmin foundCluster --restored' chooses the restored ones.");
         return isSound;
+    }
+
+    /** Reads the backups that {@link #run} would restore, and writes nothing. The node may run. */
+    public void verify(OptionalLong until, PrintStream err) throws IOException {
+        for (SetBackup set : find(until)) {
+            set.verify();
+            out.println(
+                    "verified %s: messages up to %s"
+                            .formatted(set.name(), TimeText.millis(set.point().millis())));
+            warnings.addAll(set.misfits());
+        }
+        out.flush();
+        warnings.forEach(warning -> err.println("warning: " + warning));
+        err.flush();
+        out.println("The backups can be restored.");
+    }
+
+    private List<SetBackup> find(OptionalLong until) throws IOException {
+        List<SetBackup> found = new ArrayList<>();
+        for (ReplicaSet own : node.sets()) {
+            // A set with a model may have been added after the backup.
+            if (own.model().isEmpty() || SetBackup.isIn(backups.resolve(own.brokerName()))) {
+                found.add(SetBackup.find(backups, node.broker(own), until));
+            }
+        }
+        if (found.isEmpty() && !node.sets().isEmpty()) {
+            throw new CommandFailed(
+                    "'%s' has no backup of this node's replica sets; name the folder of 'mqadmin backup -d'"
+                            .formatted(backups));
+        }
+        return found;
     }
 
     private boolean canBind(int port) {
@@ -161,6 +182,7 @@ public final class NodeRestore {
                                             point.before().orElse(point.after()).millis())));
             out.flush();
             warnings.addAll(set.misfits());
+            warnings.addAll(set.misfitsOfDisk());
         }
         for (StoreSwap swap : sets.values()) {
             swap.finish();

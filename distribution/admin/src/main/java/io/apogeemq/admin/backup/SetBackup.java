@@ -71,6 +71,15 @@ record SetBackup(BrokerConfig broker, BackupFolder folder, RestorePoint point) {
         return broker.store().rootDir();
     }
 
+    /** Reads all that a restore would. */
+    void verify() throws IOException {
+        folder.tables(point.after());
+        folder.tables(point.before().orElse(point.after()));
+        for (Chunk chunk : point.chunks()) {
+            folder.read(chunk, (at, part) -> {});
+        }
+    }
+
     /** Queues and index take about a tenth of the log. */
     long neededBytes() {
         return point.chunks().stream().mapToLong(Chunk::bytes).sum() / 10 * 11;
@@ -103,6 +112,13 @@ record SetBackup(BrokerConfig broker, BackupFolder folder, RestorePoint point) {
                     "%s has messages since %s, and those older than %s hours expire at once; to keep them, raise fileReservedTime on all nodes before you start them"
                             .formatted(name(), TimeText.seconds(oldestMillis), kept.toHours()));
         }
+        return sentences;
+    }
+
+    /** The same about the disk, once the store is on it. */
+    List<String> misfitsOfDisk() throws IOException {
+        List<String> sentences = new ArrayList<>();
+        RetentionConfig retention = RetentionKeys.read(broker.values());
         StoreFiles files = StoreFiles.onDisk();
         Path log = broker.store().commitLogDir();
         if (retention.isForced()

@@ -38,6 +38,10 @@ final class BackupCommands {
                 .purpose("restore all replica sets of the stopped node whose folder is DIR")
                 .required("f", "from", "the folder of 'mqadmin backup -d'")
                 .with(OptionTexts.time("u", "until", "stored until then"))
+                .flag(
+                        null,
+                        "dryRun",
+                        "only read the backups, and compare them with the node's settings")
                 .examples(
                         "restoreNode /var/lib/apogeemq/mq1 --from /mnt/backups",
                         "restoreNode /var/lib/apogeemq/mq1 --from /mnt/backups --until 2026-01-31#14:05:00:000")
@@ -71,9 +75,12 @@ final class BackupCommands {
             throws IOException {
         OptionalLong until = arguments.plausibleTime("until");
         NodeSettings node = NodeSettings.read(layout.rootDir(), System.getenv(), List.of());
-        return new NodeRestore(node, Path.of(arguments.require("from")), out).run(until, err)
-                ? MqStore.SOUND
-                : MqStore.DAMAGED;
+        var restore = new NodeRestore(node, Path.of(arguments.require("from")), out);
+        if (arguments.has("dryRun")) {
+            restore.verify(until, err);
+            return MqStore.SOUND;
+        }
+        return restore.run(until, err) ? MqStore.SOUND : MqStore.DAMAGED;
     }
 
     private static int runList(

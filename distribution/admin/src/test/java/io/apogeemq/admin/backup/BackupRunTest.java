@@ -77,6 +77,7 @@ class BackupRunTest {
     private String address;
     private long copiedBytes;
     private int restores;
+    private BackupRun.Room room = BackupRun.Room.AS_IT_IS;
 
     @BeforeEach
     void start() {
@@ -148,6 +149,54 @@ class BackupRunTest {
         assertEquals(Set.of(2, 3), folder.numbers());
         assertEquals(Set.copyOf(third.chunks()), Set.copyOf(folder.chunks()));
         assertEquals(10, messages(restore()));
+    }
+
+    @Test
+    void aFullDiskLosesUnfinishedRunsAndThenItsOldestBackupsButNeverTheNewestSoundOne()
+            throws IOException {
+        stop();
+        startOn(
+                directory.resolve("store"),
+                "fileReservedTime=0",
+                "deleteWhen=" + LocalTime.now(ZoneId.systemDefault()).plusHours(12).getHour());
+        send(60);
+        backUp(ALL, false);
+        expireTwoFiles();
+        backUp(ALL, false);
+        send(1);
+        Manifest third = backUp(ALL, false);
+        var unfinished = new BackupFolder(directory.resolve("of-another-set"));
+        unfinished.lock().close();
+        unfinished.addChunk(0, CHUNK_BYTES, 0, sink -> sink.accept(0, new byte[CHUNK_BYTES]));
+
+        leaveRoom(-10L * FILE_BYTES);
+        assertRefused("enlarge it");
+        assertEquals(1, unfinished.chunks().size(), "nothing is deleted in vain");
+
+        leaveRoom(-1);
+        backUp(ALL, false);
+        assertEquals(List.of(), unfinished.chunks());
+        assertEquals(Set.of(1, 2, 3, 4), folder.numbers());
+
+        // Every backup has this chunk, so none is sound.
+        leaveRoom(-FILE_BYTES);
+        Path shared = folder.file(third.chunks().get(0));
+        byte[] whole = Files.readAllBytes(shared);
+        Files.write(shared, new byte[whole.length]);
+        assertRefused("enlarge it");
+        assertEquals(Set.of(1, 2, 3, 4), folder.numbers());
+
+        Files.write(shared, whole);
+        backUp(ALL, false);
+        assertEquals(Set.of(2, 3, 4, 5), folder.numbers());
+        assertTrue(
+                warnings.toString().contains("has lost its oldest backups: 1"), warnings::toString);
+        assertEquals(11, messages(restore()));
+    }
+
+    /** Beyond the run's spare bytes. */
+    private void leaveRoom(long bytes) {
+        room = new BackupRoom(directory, () -> BackupRun.SPARE_BYTES + bytes, warnings::add);
     }
 
     @Test
@@ -471,7 +520,8 @@ class BackupRunTest {
                         folder,
                         broker,
                         admin.cluster().brokerConfig(address),
-                        new BackupRun.Choices(keptCount, verifies, Long.MAX_VALUE, CHUNK_BYTES),
+                        new BackupRun.Choices(
+                                keptCount, verifies, Long.MAX_VALUE, CHUNK_BYTES, room),
                         warnings::add);
         Manifest backup = run.run();
         copiedBytes = run.copiedBytes();

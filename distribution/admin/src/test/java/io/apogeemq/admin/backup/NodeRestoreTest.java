@@ -168,6 +168,23 @@ class NodeRestoreTest {
     }
 
     @Test
+    void aDryRunWritesNothingAndFindsDamageAndOtherKeys() throws IOException {
+        Files.writeString(node.resolve("password.key"), "another".repeat(6));
+        set("passwordKeyFile=password.key");
+        List<Path> before = tree(node);
+
+        String said = restore(0, "--dryRun");
+
+        assertHas(said, "verified broker-d");
+        assertHas(said, "opens no password");
+        assertEquals(before, tree(node));
+
+        Path chunk = tree(backups.resolve("broker-d/log")).get(1);
+        Files.write(chunk, new byte[(int) Files.size(chunk)]);
+        assertRefused("is damaged", "--dryRun");
+    }
+
+    @Test
     void refusesANodeThatRunsOrWaitsForTheOthers() throws IOException {
         InetAddress address = InetAddress.getByName("127.0.9.1");
         var nameServer = new ServerSocket(ClusterPlan.NAME_SERVER_PORT, 1, address);

@@ -1,0 +1,130 @@
+package io.apogeemq.admin.backup;
+
+import io.apogeemq.admin.CommandFailed;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Frees the disk that the backups of all replica sets share. It deletes what unfinished runs have left, and then the oldest backups.
+ * It never deletes a set's newest backup that reads without damage. If the rest would not be enough, it deletes nothing.
+ *
+ * <p>Threads: confined to one.
+ *
+ * @param parent has a folder for each set
+ * @param usableBytes of its disk
+ */
+record BackupRoom(Path parent, LongSupplier usableBytes, Consumer<String> warnings)
+        implements BackupRun.Room {
+
+    /** One set's backups, as they would be after the deletions so far. */
+    private static final class Kept {
+        final BackupFolder folder;
+        final Set<Chunk> wanted;
+        final NavigableMap<Integer, Manifest> backups = new TreeMap<>();
+        final List<Chunk> chunks;
+        int verified = -1; // the newest sound backup; 0: none, and -1: not read yet
+
+        Kept(BackupFolder folder, Set<Chunk> wanted) throws IOException {
+            this.folder = folder;
+            this.wanted = wanted;
+            this.chunks = folder.chunks();
+            for (int number : folder.numbers()) {
+                folder.intactManifest(number).ifPresent(it -> backups.put(number, it));
+            }
+        }
+
+        long freedBytes() {
+            Set<Chunk> used = new HashSet<>(wanted);
+            backups.values().forEach(it -> used.addAll(it.chunks()));
+            return chunks.stream().filter(it -> !used.contains(it)).mapToLong(Chunk::bytes).sum();
+        }
+
+        boolean canSpareOldest() throws IOException {
+            if (backups.size() > 1 && verified < 0) {
+                verified = new BackupList(folder, true).newestSound().orElse(0);
+            }
+            return backups.size() > 1 && backups.firstKey() < verified;
+        }
+
+        long oldestMillis() {
+            return backups.firstEntry().getValue().millis();
+        }
+    }
+
+    @Override
+    public void make(BackupFolder own, long bytes, Set<Chunk> wanted) throws IOException {
+        if (usableBytes.getAsLong() >= bytes) {
+            return;
+        }
+        List<Closeable> locks = new ArrayList<>();
+        try {
+            List<Kept> sets = new ArrayList<>();
+            for (Path directory : folders()) {
+                boolean isOwn = Files.isSameFile(directory, own.directory());
+                var folder = new BackupFolder(directory);
+                if (!isOwn) {
+                    locks.add(folder.lock());
+                }
+                folder.deletePartial();
+                var set = new Kept(folder, isOwn ? wanted : Set.of());
+                // A damaged manifest may come back from a copy, and need any chunk.
+                if (set.backups.size() == folder.numbers().size()) {
+                    sets.add(set);
+                }
+            }
+            plan(sets, bytes - usableBytes.getAsLong());
+            for (Kept set : sets) {
+                int deleted = set.folder.numbers().size() - set.backups.size();
+                set.folder.prune(set.backups.size(), set.wanted);
+                if (deleted > 0) {
+                    warnings.accept(
+                            "the disk is full, so '%s' has lost its oldest backups: %d; enlarge the disk"
+                                    .formatted(set.folder.directory(), deleted));
+                }
+            }
+        } finally {
+            for (Closeable lock : locks) {
+                lock.close();
+            }
+        }
+    }
+
+    private List<Path> folders() throws IOException {
+        try (Stream<Path> all = Files.list(parent)) {
+            return all.filter(BackupFolder::isOne).sorted().toList();
+        }
+    }
+
+    private void plan(List<Kept> sets, long lackingBytes) throws IOException {
+        List<Kept> sparing = new ArrayList<>(sets);
+        while (sets.stream().mapToLong(Kept::freedBytes).sum() < lackingBytes) {
+            Optional<Kept> oldest =
+                    sparing.stream()
+                            .filter(it -> !it.backups.isEmpty())
+                            .min(Comparator.comparingLong(Kept::oldestMillis));
+            if (oldest.isEmpty()) {
+                throw new CommandFailed(
+                        "the disk of '%s' lacks %d MiB, and deleting old backups would not free that much; enlarge it"
+                                .formatted(parent, (lackingBytes >> 20) + 1));
+            }
+            if (oldest.get().canSpareOldest()) {
+                oldest.get().backups.pollFirstEntry();
+            } else {
+                sparing.remove(oldest.get());
+            }
+        }
+    }
+}
