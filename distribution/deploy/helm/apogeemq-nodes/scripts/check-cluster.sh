@@ -71,7 +71,9 @@ check_without_ready_pods() {
 
 # A rollout begins with the last pod, and stops no other until that one is ready.
 only_last_is_broken() {
-    [ "$unready" = " $last" ] && echo "Only $last is not ready. It restarts first, and the others wait for it."
+    [ "$unready" = " $last" ] && echo "Only $last is not ready. It restarts first, and the others wait for it.
+Kubernetes 1.35.0 to 1.35.3, and any with MaxUnavailableStatefulSet, leave it on the old values although Helm reports success. Then run:
+  kubectl delete pod -n $NAMESPACE $last"
 }
 
 check_restarts() {

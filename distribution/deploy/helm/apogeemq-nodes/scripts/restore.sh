@@ -1,5 +1,6 @@
 #!/bin/sh
 # Restores all replica sets of /backups into the empty volume of the first pod.
+# While the nodes' claims may have data, it only verifies the backups, so that nobody deletes the last good copy.
 set -eu
 
 volume=/var/lib/apogeemq
@@ -7,13 +8,18 @@ volume=/var/lib/apogeemq
 folder=$volume/restoring
 log=/tmp/restore.log
 
+[ ! -e "$volume/data" ] || OLD_CLAIMS=state-$RELEASE-0
+[ -z "$OLD_CLAIMS" ] || folder=/tmp/restoring
+
 refuse() {
     echo "The restore is refused: $1"
-    echo "If you need an empty or a larger volume, this deletes the present one: kubectl delete -n $NAMESPACE job/$RELEASE-restore pvc/state-$RELEASE-0"
+    if [ -n "$OLD_CLAIMS" ]; then
+        echo "Keep the nodes' claims. To start on their data again, install without restore.enabled."
+    else
+        echo "If you need a larger volume, this deletes the present one: kubectl delete -n $NAMESPACE job/$RELEASE-restore pvc/state-$RELEASE-0"
+    fi
     exit 1
 }
-
-[ ! -e "$volume/data" ] || refuse "the claim state-$RELEASE-0 has data. To keep it, install without restore.enabled."
 
 rm -rf "$folder"
 mkdir "$folder"
@@ -46,11 +52,16 @@ mkdir /tmp/backups
 ln -s /backups/"$prefix"-? /tmp/backups/
 
 APOGEE_NODE_NAME=$first APOGEE_STATE_DIR=$folder \
-    mqstore restoreNode "$folder" --from /tmp/backups ${UNTIL:+--until "$UNTIL"} 2>&1 | tee "$log" | sed -u '/^Start the nodes/d; /foundCluster/d'
-grep -q '^Start the nodes' "$log" || refuse "mqstore has failed."
+    mqstore restoreNode "$folder" --from /tmp/backups ${UNTIL:+--until "$UNTIL"} ${OLD_CLAIMS:+--dryRun} 2>&1 | tee "$log" | sed -u '/^Start the nodes/d; /foundCluster/d'
+grep -qE '^(Start the nodes|The backups can be restored)' "$log" || refuse "mqstore has failed."
 # Nobody reads a warning before the pods start. Most backups have messages that are due, and no value mends a damaged log.
 if grep '^warning: ' "$log" | grep -qvE 'raise fileReservedTime|was damaged on the broker'; then
     refuse "mend the values or the Secret as the warnings say, and repeat the procedure."
+fi
+if [ -n "$OLD_CLAIMS" ]; then
+    echo "Nothing was restored, because the nodes' claims may have data. To keep it, install without restore.enabled."
+    echo "To give it up for these backups, run: kubectl delete -n $NAMESPACE job/$RELEASE-restore pvc/$OLD_CLAIMS"
+    exit 1
 fi
 
 cp "$log" "$volume/"

@@ -54,7 +54,7 @@ spec:
           containers:
             - name: backup
               {{- $cluster := (.Values.settings).brokerClusterName | default "DefaultCluster" }}
-              {{- $command := list "mqadmin" "backup" "-c" $cluster "-d" "/backups" "--keep" (int $backup.keep) }}
+              {{- $command := list "mqadmin" "backup" "-c" $cluster "-d" "/backups" "--keep" (int $backup.keep) "--makeRoom" }}
               command: {{ concat $command ($backup.options | default list) | toStrings | toJson }}
               env:
                 # All pods, because the first three may share a zone that is down.

@@ -20,9 +20,8 @@
 {{- range until 26 }}
 {{- with lookup "v1" "PersistentVolumeClaim" $namespace (printf "state-%s-%d" $name .) }}{{ $claims = append $claims .metadata.name }}{{ end }}
 {{- end }}
-{{- if without $claims $first }}
-{{- fail (printf "nothing was restored, because the nodes' claims may have data. To keep it, install without restore.enabled. To give it up, make sure that a backup has succeeded, and run: kubectl delete pvc -n %s %s" $namespace (join " " $claims)) }}
-{{- end }}
+{{- /* With those, it only verifies the backups, and says which claims to delete. */}}
+{{- $hasOthers := without $claims $first }}
 
 {{- if not $claims }}
 apiVersion: v1
@@ -61,7 +60,11 @@ spec:
     spec:
       restartPolicy: Never
       {{- include "apogeemq.podSpec" $pod | nindent 6 }}
+        {{- if $hasOthers }}
+        - {name: state, emptyDir: {}}
+        {{- else }}
         - {name: state, persistentVolumeClaim: {claimName: {{ $first }}}}
+        {{- end }}
         - {name: backups, persistentVolumeClaim: {claimName: {{ quote $backup.claim }}}}
         - name: settings
           secret:
@@ -80,6 +83,7 @@ spec:
             - {name: RELEASE, value: {{ quote $name }}}
             - {name: NAMESPACE, value: {{ quote $namespace }}}
             - {name: REPLICAS, value: {{ quote .Values.replicas }}}
+            - {name: OLD_CLAIMS, value: {{ ternary (join " pvc/" $claims) "" (not (empty $hasOthers)) | quote }}}
             - {name: UNTIL, value: {{ .Values.restore.until | default "" | quote }}}
             - {name: NODE_CONF, value: {{ include "apogeemq.nodeConf" . | replace "$" "$$" | quote }}}
             {{- include "apogeemq.env" $pod | nindent 12 }}

@@ -84,13 +84,16 @@ record BackupSteps(NodesOnKubernetesIT test, Stage stage, ControlPlane cluster, 
         assertContains(
                 shell("helm upgrade mq ./chart --reuse-values --set restore.enabled=true", 1),
                 "only an install restores");
-        assertContains(follow(RESTORE, 1), "state-mq-0 state-mq-1 state-mq-2 state-mq-3");
         kubelet.release();
+        follow(RESTORE, 1);
+        String verdict = kubelet.latest("mq-restore").log();
+        assertContains(verdict, "verified broker-d");
+        assertContains(verdict, "pvc/state-mq-0 pvc/state-mq-1 pvc/state-mq-2 pvc/state-mq-3");
 
         test.run("kubectl delete pvc state-mq-1 state-mq-2 state-mq-3");
         follow(RESTORE, 1);
         String log = kubelet.latest("mq-restore").log();
-        assertContains(log, "state-mq-0 has data");
+        assertContains(log, "The backups can be restored.");
         shell(log.substring(log.indexOf("kubectl delete")), 0);
     }
 

@@ -90,7 +90,8 @@ class NodesChartIT {
                 Files.readString(STAGE.deployFile("helm/" + NODES + "/scripts/restore.sh"))
                         .replace(" /backups/\"", " " + backups + "\"")
                         .replace("/tmp/", "/var/lib/apogeemq/");
-        String variables = "RELEASE=mq NAMESPACE=shop NODE_CONF=nodes=a,b,c REPLICAS=4\n";
+        String variables =
+                "RELEASE=mq NAMESPACE=shop NODE_CONF=nodes=a,b,c REPLICAS=4 OLD_CLAIMS=\n";
 
         OsProcess job = STAGE.finish("sh", "-c", variables + STAGE.on("job", script));
 
