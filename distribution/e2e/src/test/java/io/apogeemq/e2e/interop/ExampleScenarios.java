@@ -1,6 +1,7 @@
 package io.apogeemq.e2e.interop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.consumer.PushConsumer;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -144,7 +146,8 @@ abstract class ExampleScenarios {
                 () -> "nothing shipped of " + database.size() + " orders");
 
         database.isSlow = true;
-        WaitingExample.pay(payments, database, "slow");
+        assertThrows(
+                IllegalStateException.class, () -> WaitingExample.pay(payments, database, "slow"));
         Deadline.await(
                 () -> shipped.contains("slow"),
                 () -> "the checker has rolled back a running transaction");
@@ -156,22 +159,25 @@ abstract class ExampleScenarios {
 
     private static final class Payments implements WaitingExample.Payments {
         private final Map<String, String> orders = new ConcurrentHashMap<>(); // by message id
-        private final Map<String, Integer> questions = new ConcurrentHashMap<>();
+        private final Map<String, String> running = new ConcurrentHashMap<>();
         volatile boolean isSlow;
 
         @Override
         public void insert(String orderId, String messageId) {
-            // A second question shows that the broker has taken the first answer.
-            Deadline.await(
-                    () -> !isSlow || questions.getOrDefault(messageId, 0) >= 2,
-                    () -> "the broker asks no more");
+            if (isSlow) {
+                running.put(messageId, orderId);
+                throw new IllegalStateException("the commit has timed out, and goes on");
+            }
             orders.put(messageId, orderId);
         }
 
         @Override
         public boolean hasMessage(String messageId) {
-            questions.merge(messageId, 1, Integer::sum);
-            return orders.containsKey(messageId);
+            boolean isStored = orders.containsKey(messageId);
+            // A slow transaction ends just after the first question.
+            Optional.ofNullable(running.remove(messageId))
+                    .ifPresent(it -> orders.put(messageId, it));
+            return isStored;
         }
 
         int size() {
