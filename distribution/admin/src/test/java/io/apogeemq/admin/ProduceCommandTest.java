@@ -363,7 +363,10 @@ class ProduceCommandTest {
                     "NO_PERMISSION",
                     broker.runAs("onlyPub", "hush-hush", "consume -t orders --follow"));
             assertEnds(1, "Nothing is confirmed", broker.runAs("onlySub", "hush-hush", send));
-            assertTrue(broker.runAs("onlySub", "hush-hush", "topicList --long").out().contains("orders"));
+            assertTrue(
+                    broker.runAs("onlySub", "hush-hush", "topicList --long")
+                            .out()
+                            .contains("orders"));
             CommandLineRun.assertDone(broker.runAs("onlyPub", "hush-hush", send));
             assertEquals(
                     new CommandLineRun(0, "hello\n", ""),

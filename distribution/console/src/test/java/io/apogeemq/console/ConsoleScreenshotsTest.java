@@ -2,6 +2,8 @@ package io.apogeemq.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.apogeemq.client.consumer.ConsumeResult;
+import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.access.Action;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -94,9 +97,27 @@ class ConsoleScreenshotsTest {
                     "user",
                     "/users/billing?action=sub&resource=Topic:order-timeouts");
 
-            signIn(browser, cluster, billing);
-            photograph(browser, cluster, "limited-overview", "/");
-            photograph(browser, cluster, "limited-topics", "/topics");
+            cluster.createTopic("wages", 1);
+            try (var traffic =
+                            new Traffic(
+                                    cluster.admin(), cluster.nameServers(), ConsoleCluster.ROOT);
+                    PushConsumer member =
+                            traffic.consumer("billing", "orders")
+                                    .listener(any -> ConsumeResult.SUCCESS)
+                                    .build()) {
+                IntStream.range(0, 24).forEach(it -> traffic.send("orders", "order-" + it));
+                traffic.consumeAll("audit", "orders");
+                signIn(browser, cluster, billing);
+                photograph(browser, cluster, "limited-overview", "/");
+                photograph(browser, cluster, "limited-topics", "/topics");
+                photograph(browser, cluster, "limited-consumers", "/topics/orders/consumers");
+                photograph(browser, cluster, "limited-group", "/groups/" + member.group());
+                photograph(
+                        browser,
+                        cluster,
+                        "limited-queue",
+                        "/topics/orders/messages?queue=broker-a/0");
+            }
         }
     }
 

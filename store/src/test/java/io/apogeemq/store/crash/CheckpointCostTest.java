@@ -60,7 +60,7 @@ class CheckpointCostTest {
             old.cutPower(1);
             old.start();
             long scanned = old.store.recordsScannedAtOpen();
-            assertTrue(scanned * 300 <= fileBytes / 16 * 11, "records scanned: " + scanned);
+            assertTrue(scanned * 300 <= fileBytes / 16 * 11L, "records scanned: " + scanned);
             old.assertHasEveryMessage();
         }
     }

@@ -97,6 +97,10 @@ class SwitchingIT {
                                                 "mappedFileSizeConsumeQueue=200000",
                                                 "transactionTimeOut=500",
                                                 "transactionCheckInterval=1000",
+                                                // Otherwise 5.5 asks about ended ones, and delivers
+                                                // them twice.
+                                                "transactionOpBatchInterval=100",
+                                                "waitTimeMillsInSendQueue=10000",
                                                 "timerFlushIntervalMs=60000"))));
         run(
                 "old-topics",
