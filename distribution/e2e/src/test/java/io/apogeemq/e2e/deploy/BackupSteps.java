@@ -84,8 +84,8 @@ record BackupSteps(NodesOnKubernetesIT test, Stage stage, ControlPlane cluster, 
         assertContains(
                 shell("helm upgrade mq ./chart --reuse-values --set restore.enabled=true", 1),
                 "only an install restores");
-        kubelet.release();
         follow(RESTORE, 1);
+        kubelet.release();
         String verdict = kubelet.latest("mq-restore").log();
         assertContains(verdict, "verified broker-d");
         assertContains(verdict, "pvc/state-mq-0 pvc/state-mq-1 pvc/state-mq-2 pvc/state-mq-3");
