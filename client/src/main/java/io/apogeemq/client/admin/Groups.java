@@ -3,6 +3,7 @@ package io.apogeemq.client.admin;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
+import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicName;
@@ -24,6 +25,9 @@ import io.apogeemq.remoting.protocol.group.DeleteSubscriptionGroupRequestHeader;
 import io.apogeemq.remoting.protocol.group.GetProducerConnectionListRequestHeader;
 import io.apogeemq.remoting.protocol.group.GroupHeader;
 import io.apogeemq.remoting.protocol.group.ProducerConnection;
+import io.apogeemq.remoting.protocol.group.QueryAssignmentRequestBody;
+import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody;
+import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody.Assignment;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.pop.RequestModes;
@@ -156,6 +160,23 @@ public final class Groups {
                 brokerAddress,
                 RequestCode.SET_MESSAGE_REQUEST_MODE,
                 mode.toJson());
+    }
+
+    /** All queues of a topic that one broker would hand out, each with the group's mode. RocketMQ 4 hands out none. */
+    public List<Assignment> assignableQueues(String brokerAddress, String group, String topic) {
+        var all =
+                new QueryAssignmentRequestBody(
+                        topic, group, "mqadmin", "AVG", MessageModel.BROADCASTING);
+        return AdminCalls.unless(
+                        ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
+                        () ->
+                                calls.ask(
+                                        "the queues of group '" + group + "'",
+                                        brokerAddress,
+                                        RequestCode.QUERY_ASSIGNMENT,
+                                        all.toJson()))
+                .flatMap(it -> it.as(QueryAssignmentResponseBody.class).messageQueueAssignments())
+                .orElse(List.of());
     }
 
     /** The modes that were set on one broker. RocketMQ 4 has none. */

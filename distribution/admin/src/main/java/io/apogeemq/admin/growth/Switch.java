@@ -189,6 +189,9 @@ final class Switch implements Operation {
     private void awaitConsumers() {
         session.awaitRoutes();
         recorded.await(groups::broadcastersWithoutTarget);
+        if (!isBack) {
+            recorded.await(groups::poppersWithoutTarget);
+        }
     }
 
     /** A stopped group then holds up the plan, and not the producers. */

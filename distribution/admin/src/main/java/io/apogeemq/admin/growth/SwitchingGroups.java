@@ -9,6 +9,8 @@ import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.group.GroupForbidden;
+import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody;
+import io.apogeemq.remoting.protocol.group.QueryAssignmentResponseBody.Assignment;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
 import java.util.ArrayList;
@@ -171,6 +173,39 @@ record SwitchingGroups(Session session, Side source, Side target) {
                                         .containsAll(target.names())
                                 ? Remaining.NOTHING
                                 : new Remaining(1, member + " does not read the new queues yet"));
+    }
+
+    /**
+     * A group that pops gets its queues from any broker, and Apache's know only those of their own NameServer. It would drop
+     * and take up the target's queues again and again, and messages would stall for minutes.
+     */
+    Remaining poppersWithoutTarget() {
+        List<Remaining> all = new ArrayList<>();
+        Brokers brokers = session.brokers();
+        for (String group : source.groups().stream().filter(this::isAwaited).toList()) {
+            for (String broker : source.names()) {
+                List<Assignment> queues =
+                        brokers.ask(
+                                broker,
+                                it ->
+                                        brokers.admin()
+                                                .groups()
+                                                .assignableQueues(it, group, source.topic()));
+                if (queues.stream()
+                                .anyMatch(it -> it.mode().equals(QueryAssignmentResponseBody.POP))
+                        && !queues.stream()
+                                .map(it -> it.messageQueue().brokerName())
+                                .toList()
+                                .containsAll(target.names())) {
+                    all.add(
+                            new Remaining(
+                                    1,
+                                    "broker '%s' does not give the new queues to the POP group '%s' yet; its namesrvAddr must name only the nodes"
+                                            .formatted(broker, group)));
+                }
+            }
+        }
+        return Remaining.of(all);
     }
 
     /** The messages below these ends of the source that some group has yet to consume. */

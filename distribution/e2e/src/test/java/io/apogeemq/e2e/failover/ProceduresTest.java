@@ -20,6 +20,7 @@ class ProceduresTest {
                 Set.of(
                         "beside",
                         "register",
+                        "only-nodes",
                         "switch-topic",
                         "switch-topic-back",
                         "drain-old",

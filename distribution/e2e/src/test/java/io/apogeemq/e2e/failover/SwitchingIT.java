@@ -148,8 +148,51 @@ class SwitchingIT {
                 doctor.matches("(?s).*(TLS|certificate|unreachable|does not answer).*"), doctor);
     }
 
+    /** The name comes only from the broker itself, so the message also shows that its user and its certificate work. */
     @Test
     @Order(2)
+    void aGuardedBrokerWithTheNameOfAReplicaSetIsExplained() throws IOException {
+        traffic.step("clash");
+        Path home = folder.resolve("clash");
+        Files.writeString(
+                Files.createDirectories(home.resolve("conf")).resolve("plain_acl.yml"),
+                "accounts: [{accessKey: old-admin, secretKey: its-password, admin: true}]");
+        List<String> settings =
+                List.of(
+                        "brokerName=mq-a",
+                        "listenPort=20931",
+                        "haListenPort=20932",
+                        "brokerIP1=127.0.0.1",
+                        "brokerIP2=127.0.0.1",
+                        "namesrvAddr=" + NODES,
+                        "storePathRootDir=" + home.resolve("store"),
+                        "aclEnable=true");
+        run(
+                "context",
+                "cp -r cluster/admin other; sed -i '/^oldBrokerAddr/s/$/;127.0.0.1:20931/' other/context.conf");
+        String check = "switchCheck --registered --context other";
+
+        try (OsProcess broker =
+                ApacheRelease.V4_9.start(
+                        desk,
+                        home,
+                        "broker",
+                        List.of(names, "-Dtls.server.mode=enforcing"),
+                        settings)) {
+            run("tls", "echo oldTls=unverified >> other/context.conf");
+            assertRefused(check, "20931 can't be asked");
+            run(
+                    "user",
+                    "printf 'oldAccessKey=old-admin\\noldSecretKey=its-password\\n' >> other/context.conf");
+
+            assertRefused(check, "20931 is named 'mq-a'.*--replicaSetPrefix");
+
+            assertFalse(run("brokers", "mqadmin clusterList").contains("20931"), broker::toString);
+        }
+    }
+
+    @Test
+    @Order(3)
     void noTopicMovesWhileItsClientsCannotSeeTheNodes() {
         traffic.step("refused");
 
@@ -162,17 +205,21 @@ class SwitchingIT {
     }
 
     @Test
-    @Order(3)
-    void applicationsGetTheNodesAddresses() {
+    @Order(4)
+    void applicationsGetTheNodesAddresses() throws IOException {
         traffic.step("addresses");
 
         traffic.redeployInTurn(site(NODES, Credentials.NONE, List.of(names)));
+        if (RELEASE == 5) {
+            interruptAndStop("apache5-spread", "POP group .apache5-pop", 2);
+            follow("only-nodes");
+        }
 
         traffic.check();
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void topicsMoveWithTheirGroups() throws IOException {
         traffic.step("switch");
         APPLICATIONS.forEach(it -> traffic.tallyOf(it).letMembersIdle());
@@ -184,7 +231,7 @@ class SwitchingIT {
                         + STOPPED
                         + " -t apache4-single -o true");
 
-        interruptAndStop("apache5-keyed");
+        interruptAndStop("apache5-keyed", "Step 4", 3); // in the middle of the pause
         followAtOnce("switch-topic", topics().toList());
 
         traffic.check();
@@ -200,7 +247,7 @@ class SwitchingIT {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void topicsGoBackAndForth() throws IOException {
         List<String> topics = List.of("apache4-keyed", "apache5-spread");
         traffic.step("back");
@@ -214,7 +261,7 @@ class SwitchingIT {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void aliyunsTimedMessagesWait() {
         Path peer = Path.of(Install.property("peer.ons.dir"));
         run("timed", "mqadmin updateTopic -t timed");
@@ -236,7 +283,7 @@ class SwitchingIT {
     }
 
     @Test
-    @Order(7)
+    @Order(8)
     void theOldServersEnd() throws IOException {
         traffic.step("drain");
         run(
@@ -254,7 +301,7 @@ class SwitchingIT {
     }
 
     @Test
-    @Order(8)
+    @Order(9)
     void theNodesClose() throws IOException {
         traffic.step("users");
         run(
@@ -279,7 +326,7 @@ class SwitchingIT {
     }
 
     @Test
-    @Order(9)
+    @Order(10)
     void nothingIsLostOrOvertakenAndOnlyOrderedSendsHaveFailed() {
         List<Traffic.Row> rows = traffic.finish(group -> true);
 
@@ -317,18 +364,18 @@ class SwitchingIT {
         assertEquals("", run("tools", script), "these have failed");
     }
 
-    /** In the middle of the pause. */
-    private void interruptAndStop(String topic) {
+    private void interruptAndStop(String topic, String printed, int stepsTaken) {
         run(
                 "interrupted",
 """
 mqadmin topicSwitch -t %s --routeWait %d > killed.out 2>&1 &
-until grep -q 'Step 4' killed.out; do kill -0 $!; sleep 1; done
+until grep -q '%s' killed.out; do kill -0 $!; sleep 1; done
 sleep 1; kill -9 $!
-mqadmin topicSwitch -t %1$s --status | grep '3 of 4 steps'
+mqadmin topicSwitch -t %1$s --status | grep '%4$d of 4 steps'
 mqadmin topicSwitch -t %1$s --stop
 """
-                        .formatted(topic, INTERVAL.multipliedBy(4).toSeconds()));
+                        .formatted(
+                                topic, INTERVAL.multipliedBy(4).toSeconds(), printed, stepsTaken));
         assertFalse(run("route", "mqadmin topicRoute -t " + topic).contains("mq-"));
     }
 
