@@ -1,5 +1,8 @@
 package io.apogeemq.admin.migrate;
 
+import io.apogeemq.remoting.protocol.admin.QueryConsumeQueueRequestHeader;
+import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
+import java.util.OptionalLong;
 import io.apogeemq.admin.census.SystemTopics;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.growth.QueueRanges;
@@ -30,6 +33,7 @@ import java.util.stream.Stream;
 final class Leftovers {
     static final String DEAD_LETTERS = "deadLetters";
     static final String ROCKS_DB = "rocksDb";
+private static final String POP_TAG = "ck";
 
     /**
      * One thing that keeps a broker alive.
@@ -141,14 +145,11 @@ final class Leftovers {
         // The broker passes ended transactions only when it checks, once a minute by default.
         add(
                 "transactions",
-                behind(TopicName.TRANSACTION_HALF, 1),
+                contents.nextOffset(TopicName.TRANSACTION_HALF, 0) - ownOffset(TopicName.TRANSACTION_HALF, 0).orElse(0),
                 "up to %d transactions are open, or have ended since its last check");
-        add(
-                "retries",
-                behind(
-                        TopicName.REVIVE_LOG_PREFIX + settings.get("brokerClusterName"),
-                        Integer.parseInt(settings.getOrDefault("reviveQueueNum", "0"))),
-                "up to %d popped messages are not settled");
+        if (settings.containsKey("reviveQueueNum")) {
+            add("retries", unsettledPops(), "up to %d pops are not settled");
+        }
         Map<Integer, Long> delivered = contents.delayOffsets();
         int levels =
                 settings.getOrDefault("messageDelayLevel", "").strip().split("\\s+", -1).length;
@@ -173,18 +174,28 @@ final class Leftovers {
         }
     }
 
-    /** How far the broker's own reader of an internal topic is from its end. */
-    private long behind(String topic, int queues) {
+    /** The offset of the broker's own reader of an internal topic. */
+    private OptionalLong ownOffset(String topic, int queueId) {
+        return offsets.getOrDefault(topic, Map.of()).entrySet().stream()
+                .filter(it -> it.getKey().startsWith(GroupName.SYSTEM_PREFIX) && it.getValue().containsKey(queueId))
+                .mapToLong(it -> it.getValue().get(queueId))
+                .max();
+    }
+
+    /** The reader of a revive queue stays at the last pop that it has settled, so acknowledgements may follow for good. */
+    private long unsettledPops() {
+        String topic = TopicName.REVIVE_LOG_PREFIX + settings.get("brokerClusterName");
         long sum = 0;
-        for (int id = 0; id < queues; id++) {
-            int queueId = id;
-            long read =
-                    offsets.getOrDefault(topic, Map.of()).entrySet().stream()
-                            .filter(it -> it.getKey().startsWith(GroupName.SYSTEM_PREFIX))
-                            .mapToLong(it -> it.getValue().getOrDefault(queueId, 0L))
-                            .max()
-                            .orElse(0);
-            sum += Math.max(0, contents.nextOffset(topic, id) - read);
+        for (var queue : contents.queues(topic).entrySet()) {
+            int id = queue.getKey().queueId();
+            long from = Math.max(queue.getValue().minOffset(), ownOffset(topic, id).orElse(-1) + 1);
+            long rest = queue.getValue().maxOffset() - from;
+            if (rest > 0) {
+                int count = (int) Math.min(rest, ConsumeQueueEntries.MAX_ENTRIES);
+                sum += rest - contents.entries(new QueryConsumeQueueRequestHeader(topic, id, from, count, "")).entries().stream()
+                        .filter(it -> it.tagsCode() != POP_TAG.hashCode())
+                        .count();
+            }
         }
         return sum;
     }
