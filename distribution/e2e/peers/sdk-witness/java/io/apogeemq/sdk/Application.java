@@ -102,12 +102,22 @@ final class Application {
         return consumer(setting("group") + groupSuffix, filter, WAIT);
     }
 
+    SimpleConsumer consumerOfDeadLetters() throws ClientException {
+        String group = setting("group");
+        return consumer(group + "-dead", "%DLQ%" + group, FilterExpression.SUB_ALL, WAIT);
+    }
+
     SimpleConsumer consumer(String group, FilterExpression filter, Duration wait)
+            throws ClientException {
+        return consumer(group, topic(), filter, wait);
+    }
+
+    private SimpleConsumer consumer(String group, String topic, FilterExpression filter, Duration wait)
             throws ClientException {
         return sdk.newSimpleConsumerBuilder()
                 .setClientConfiguration(configuration())
                 .setConsumerGroup(group)
-                .setSubscriptionExpressions(Map.of(topic(), filter))
+                .setSubscriptionExpressions(Map.of(topic, filter))
                 .setAwaitDuration(wait)
                 .build();
     }

@@ -116,6 +116,7 @@ final class ReceiveScenarios {
 
     /** For a group with one retry, after which the message "hopeless" is a dead letter. */
     static String pushWithRetries(Application app) throws Exception {
+        SimpleConsumer dead = app.consumerOfDeadLetters(); // before there is one
         List<String> calls = new CopyOnWriteArrayList<>();
         app.startPushConsumer(
                 message -> {
@@ -134,6 +135,9 @@ final class ReceiveScenarios {
         List<String> expected = List.of("good#1", "hopeless#1", "hopeless#2", "moody#1", "moody#2");
         Expect.soon(() -> calls.size() >= expected.size(), () -> "only " + calls);
         Expect.equal(expected, calls.stream().sorted().toList(), "calls");
+        try (dead) {
+            Application.receiveExactly(dead, List.of("hopeless"));
+        }
         return "";
     }
 
