@@ -244,8 +244,9 @@ final class BrokerInspector {
                 (topic, queues) -> {
                     if (TopicName.isDeadLetter(topic)
                             ? topics.find(topic).isPresent()
-                                    && sight.hasGroup(
-                                            topic.substring(TopicName.DEAD_LETTER_PREFIX.length()))
+                                    && GroupName.ofRetryOrDeadLetterTopic(topic)
+                                            .filter(sight::hasGroup)
+                                            .isPresent()
                             : topic.equals(TopicName.TRANSACTION_CHECK_EXHAUSTED)
                                     && sight.isWhole()) {
                         arrivals(topic, queues, now).ifPresent(found::add);

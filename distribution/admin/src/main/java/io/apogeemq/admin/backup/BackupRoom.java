@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Frees the disk that the backups of all replica sets share. It deletes what unfinished runs have left, and then the oldest backups.
- * It never deletes a set's newest backup that reads without damage. If the rest would not be enough, it deletes nothing.
+ * It never deletes a set's newest backup that reads without damage. If the rest would not be enough, it deletes no backup.
  *
  * <p>Threads: confined to one.
  *

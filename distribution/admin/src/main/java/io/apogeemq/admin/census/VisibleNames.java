@@ -35,15 +35,20 @@ public final class VisibleNames {
         return false;
     }
 
-    /** The topics in the routes on which a limited user has a right. */
-    public static SortedSet<String> topics(AdminClient admin, Fanout fanout) {
-        SortedSet<String> names = ofAllSets(admin, fanout, it -> it.topics().keySet());
-        names.retainAll(admin.topics().names());
+    /** The topics in the routes; for a limited user, those on which it has a right. */
+    public static SortedSet<String> topics(AdminClient admin, Fanout fanout, boolean isLimited) {
+        SortedSet<String> names = new TreeSet<>(admin.topics().names());
+        if (isLimited) {
+            names.retainAll(ofAllSets(admin, fanout, it -> it.topics().keySet()));
+        }
         return names;
     }
 
-    /** The groups on which a limited user has a right. */
-    public static SortedSet<String> groups(AdminClient admin, Fanout fanout) {
+    /** All groups; for a limited user, those on which it has a right. */
+    public static Set<String> groups(AdminClient admin, Fanout fanout) {
+        if (!areLimited(admin)) {
+            return admin.groups().names();
+        }
         SortedSet<String> names = ofAllSets(admin, fanout, it -> it.groups().keySet());
         names.removeIf(GroupName::isSystem);
         return names;

@@ -42,9 +42,10 @@ public final class StatsAll {
         Optional<String> wanted = call.arguments().text("topic");
         List<Row> rows = new ArrayList<>();
         SortedSet<String> topics =
-                wanted.isEmpty() && VisibleNames.areLimited(call.admin())
-                        ? VisibleNames.topics(call.admin(), call.fanout())
-                        : call.admin().topics().names();
+                VisibleNames.topics(
+                        call.admin(),
+                        call.fanout(),
+                        wanted.isEmpty() && VisibleNames.areLimited(call.admin()));
         var readers =
                 new TopicReaders(
                         call.admin(), call.fanout(), wanted.isPresent() ? 1 : topics.size());

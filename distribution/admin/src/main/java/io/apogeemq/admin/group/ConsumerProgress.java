@@ -167,10 +167,7 @@ public final class ConsumerProgress {
     private static void runOverview(Invocation call) {
         Groups groups = call.admin().groups();
         List<GroupOverview.Row> rows = new ArrayList<>();
-        Set<String> names =
-                VisibleNames.areLimited(call.admin())
-                        ? VisibleNames.groups(call.admin(), call.fanout())
-                        : groups.names();
+        Set<String> names = VisibleNames.groups(call.admin(), call.fanout());
         boolean isNarrowed = call.arguments().has("topicName") || call.arguments().has("cluster");
         List<BrokerBacklog> brokers =
                 isNarrowed

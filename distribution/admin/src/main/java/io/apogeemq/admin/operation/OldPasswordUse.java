@@ -18,8 +18,7 @@ import java.util.TreeMap;
  * @param unwatched how much longer the brokers must watch before their silence means anything
  * @param problems why brokers can't tell
  */
-public record OldPasswordUse(
-        boolean isRotating, List<String> clients, Duration unwatched, List<String> problems) {
+public record OldPasswordUse(List<String> clients, Duration unwatched, List<String> problems) {
     /** Twice the time between the heartbeats of an idle client. */
     public static final Duration QUIET_TIME = Duration.ofSeconds(60);
 
@@ -56,7 +55,6 @@ public record OldPasswordUse(
                         .min()
                         .orElse(quiet.toMillis());
         return new OldPasswordUse(
-                !told.isEmpty(),
                 inWords(told, quiet),
                 Duration.ofMillis(Math.max(0, quiet.toMillis() - watched)),
                 problems);

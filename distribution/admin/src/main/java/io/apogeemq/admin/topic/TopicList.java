@@ -46,15 +46,14 @@ public final class TopicList {
             TopicTable.print(call);
             return;
         }
-        SortedSet<String> names = call.admin().topics().names();
         if (call.arguments().has("clusterModel")) {
             printWithGroups(
                     call,
-                    VisibleNames.areLimited(call.admin())
-                            ? VisibleNames.topics(call.admin(), call.fanout())
-                            : names);
+                    VisibleNames.topics(
+                            call.admin(), call.fanout(), VisibleNames.areLimited(call.admin())));
             return;
         }
+        SortedSet<String> names = call.admin().topics().names();
         call.answerMembers(
                 json -> json.strings("topics", names), out -> names.forEach(out::println));
     }

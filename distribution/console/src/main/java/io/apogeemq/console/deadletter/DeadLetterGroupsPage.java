@@ -102,10 +102,7 @@ public final class DeadLetterGroupsPage {
 
     /** Not by the cached list: the message may have died a moment ago. */
     private SearchPages.Matches find(Call call, Query query) {
-        SortedSet<String> names =
-                call.visitor().isLimited()
-                        ? VisibleNames.topics(admin, fanout)
-                        : admin.topics().names();
+        SortedSet<String> names = VisibleNames.topics(admin, fanout, call.visitor().isLimited());
         List<String> topics =
                 names.tailSet(query.fromTopic()).stream().filter(TopicName::isDeadLetter).toList();
         return SearchPages.Matches.of(finder.copies(query.id().strip(), topics), call.policy());
