@@ -1,9 +1,12 @@
 package io.apogeemq.admin;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.commons.cli.Option;
 import org.apache.commons.cli.Options;
 
 /**
@@ -18,7 +21,7 @@ import org.apache.commons.cli.Options;
  *     {@code --verbose} and {@code -h}
  * @param examples arguments that follow {@code mqadmin NAME -n localhost:9876}
  * @param isOffline whether it works without any cluster, so that its examples name none
- * @param destructive which of its command lines can delete something, or skip or give up messages
+ * @param destructive whether it can delete something, or skip or give up messages, with options of these long names
  */
 public record Command(
         Subject subject,
@@ -27,11 +30,26 @@ public record Command(
         Options options,
         List<String> examples,
         boolean isOffline,
-        Predicate<Arguments> destructive,
+        Reach reach,
+        Predicate<Set<String>> destructive,
         Consumer<Invocation> action) {
 
+    /** What a command changes. */
+    public enum Reach {
+        NOTHING,
+        /** The servers, queues, messages or files that it names. */
+        NAMED,
+        /** What all replica sets share, so it must refuse or say so while one is missing. */
+        ALL_SETS
+    }
+
     boolean isDestructive(Arguments typed) {
-        return !typed.has("dryRun") && !typed.has("status") && destructive.test(typed);
+        Set<String> given =
+                options.getOptions().stream()
+                        .map(Option::getLongOpt)
+                        .filter(typed::has)
+                        .collect(Collectors.toSet());
+        return !given.contains("dryRun") && !given.contains("status") && destructive.test(given);
     }
 
     /** An example as a whole command line. */
@@ -49,7 +67,8 @@ public record Command(
     public static final class Builder extends CommandSyntax<Builder> {
         private final Subject subject;
         private final String name;
-        private Predicate<Arguments> destructive = typed -> false;
+        private Reach reach = Reach.ALL_SETS;
+        private Predicate<Set<String>> destructive = typed -> false;
 
         private Builder(Subject subject, String name) {
             this.subject = subject;
@@ -67,20 +86,32 @@ public record Command(
 
         /** The same for a command that is destructive only with one of these options. */
         public Builder destructiveWith(String... longNames) {
-            destructive = typed -> Stream.of(longNames).anyMatch(typed::has);
+            destructive = typed -> Stream.of(longNames).anyMatch(typed::contains);
+            return this;
+        }
+
+        /** Marks a command that changes nothing in the cluster. Its help says so. */
+        public Builder readsOnly() {
+            reach = Reach.NOTHING;
+            return this;
+        }
+
+        /** Marks a command that changes only the servers, queues, messages or files that it names. */
+        public Builder changesWhatItNames() {
+            reach = Reach.NAMED;
             return this;
         }
 
         /** Ends the command with its action. */
         public Command runs(Consumer<Invocation> action) {
             return new Command(
-                    subject, name, purpose, options, examples, false, destructive, action);
+                    subject, name, purpose, options, examples, false, reach, destructive, action);
         }
 
         /** The same for a command that connects to no server. */
         public Command runsOffline(Consumer<Invocation> action) {
             return new Command(
-                    subject, name, purpose, options, examples, true, destructive, action);
+                    subject, name, purpose, options, examples, true, reach, destructive, action);
         }
     }
 }

@@ -59,9 +59,14 @@ public final class HelpText {
 
     void print(Command command, Options options) {
         out.println("usage: mqadmin " + command.name() + " [options]");
-        out.println(sentence(command.purpose()));
+        out.println(
+                sentence(command.purpose())
+                        + (command.reach() == Command.Reach.NOTHING ? " It changes nothing in the cluster." : ""));
         out.println();
-        out.println("Options (* required)");
+        out.println(
+                Destination.takesDefaults(command)
+                        ? "Options (* required, unless the context has it)"
+                        : "Options (* required)");
         printOptions(out, options);
         out.println();
         out.println("Examples");

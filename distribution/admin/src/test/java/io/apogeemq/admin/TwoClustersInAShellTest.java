@@ -13,52 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Walks every command in a shell whose two variables name different clusters. A new command must be put into a list here. */
+/** Walks every command in a shell whose two variables name different clusters. */
 @Live
 class TwoClustersInAShellTest {
-    private static final List<String> REFUSING =
-            """
-            deleteTopic,deleteSubGroup,deleteUser,deleteAcl,deleteKvConfig,deleteExpiredCommitLog
-            resetOffsetByTime,skipAccumulatedMessage,skipMessage,cloneGroupOffset,dlqDismiss
-            timerRecall,cleanExpiredCQ,cleanUnusedTopic,cleanBrokerMetadata,acknowledgeLoss
-            archiveRemove,archiveForget,archiveRelease,electMaster,removeController,removeNode
-            replaceNode,standbyPromote,standbyRejoin,standbyForget,migrate,topicDivert,topicMove
-            brokerDrain,updateBrokerConfig,updateTopicList,updateSubGroupList,importMetadata
-            updateTopic -a +retention=1h,updateTopic --dropUnconsumed
-            updateSubGroup -q 0,updateSubGroup --attributes +broadcast=true,backup --keep 1,backup --makeRoom
-            copyJobs --forget a,copyJobs --release a,topicExpand --ignoreGroup a,topicExpand --force
-            topicSwitch --ignoreGroup a,topicSwitch --force
-            foundCluster --force,foundCluster --restored,foundCluster --longest,foundCluster --without a
-            """
-                    .lines()
-                    .flatMap(it -> Stream.of(it.split(",", -1)))
-                    .toList();
-
-    private static final List<String> GOING_ON =
-            CommandLineRun.words(
-                    """
-                    updateTopic updateTopicPerm updateOrderConf updateSubGroup setConsumeMode apply
-                    createUser updateUser createAcl updateAcl copyUser copyAcl updateQuota pauseGroup
-                    resumeGroup dlqRedrive backup salvage storeVerify topicExpand copyJobs archiveAdopt
-                    foundCluster renewCertificates addNode spreadZones addController wipeWritePerm
-                    addWritePerm updateNamesrvConfig updateKvConfig updateControllerConfig sendMessage
-                    resumeCheckHalfMessage queryMsgById queryMsgByUniqueKey exportMetadata produce consume
-                    topicList topicRoute topicStatus liteTopicList liteTopicStatus topicClusterList
-                    consumerProgress explainConsumer consumerConnection consumerStatus producerConnection
-                    producer getConsumerConfig brokerConsumeStats checkNodes clusterList doctor brokerStatus
-                    haStatus standbyStatus getBrokerEpoch migrateCheck topicSwitch switchCheck closeCheck statsAll getBrokerConfig
-                    archiveStatus getNamesrvConfig getSyncStateSet getControllerMetaData getControllerConfig
-                    getUser listUser getAcl listAcl explainAccess exportConfigs quotaList consumeMessage
-                    printMsg printMsgByQueue queryMsgByKey queryMsgByOffset queryMsgTraceById queryCq
-                    timerList transactionList dlqList dlqShow status groupList writeContext
-                    """);
-
     /** Ends a command before its action, so the walk changes nothing. */
     private static final String STOP = " --output none";
 
@@ -101,16 +64,34 @@ class TwoClustersInAShellTest {
 
     @Test
     void everyCommandRefusesOrSaysWhichClusterItUses() {
-        REFUSING.forEach(it -> assertRefused(it + STOP));
         for (Command command : new AllCommands().commands()) {
             String name = command.name();
             if (command.isOffline()) {
                 assertFalse(run(name + STOP).err().contains(production.nameServer()), name);
-            } else if (GOING_ON.contains(name)) {
+            } else if (command.destructive().test(Set.of())) {
+                assertRefused(name + STOP);
+            } else {
                 String said = run(name + STOP).errLines().get(0);
                 assertTrue(said.startsWith("warning: using " + production.nameServer()), said);
-            } else {
-                assertTrue(REFUSING.contains(name), "say whether " + name + " can delete or skip");
+                command.options().getOptions().stream()
+                        .filter(it -> command.destructive().test(Set.of(it.getLongOpt())))
+                        .forEach(
+                                it ->
+                                        assertRefused(
+                                                name
+                                                        + " --"
+                                                        + it.getLongOpt()
+                                                        + (it.hasArg() ? " 1" : "")
+                                                        + STOP));
+            }
+        }
+    }
+
+    @Test
+    void aCommandWhoseNameSaysSoIsDestructive() {
+        for (Command command : new AllCommands().commands()) {
+            if (command.name().matches("(?i).*(delete|remove|skip|clean|forget|dismiss|reset).*")) {
+                assertTrue(command.destructive().test(Set.of()), command.name());
             }
         }
     }

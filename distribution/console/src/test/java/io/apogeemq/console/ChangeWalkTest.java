@@ -96,31 +96,8 @@ class ChangeWalkTest {
             topicDivert -g billing -t orders --toTopic backlog --stop
             """);
 
-    /** They change the servers, queues or messages that they name, or files. */
-    private static final String OF_NAMED_SERVERS =
-            """
-            updateOrderConf skipMessage initCluster foundCluster replaceNode renewCertificates
-            standbyRejoin wipeWritePerm addWritePerm updateNamesrvConfig updateKvConfig
-            deleteKvConfig electMaster cleanBrokerMetadata addController removeController
-            updateControllerConfig migrate archiveAdopt archiveRemove archiveForget archiveRelease
-            copyUser copyAcl copyJobs topicMove topicSwitch brokerDrain sendMessage timerRecall produce
-            resumeCheckHalfMessage queryMsgById queryMsgByUniqueKey addNode removeNode spreadZones writeContext
-            """;
-
     /** It compares two sites, and has its own tests for a missing set. */
     private static final String OF_SITES = "standbyPromote";
-
-    private static final String READING =
-            """
-            topicList topicRoute topicStatus liteTopicList liteTopicStatus topicClusterList
-            consumerProgress explainConsumer consumerConnection consumerStatus producerConnection
-            producer getConsumerConfig brokerConsumeStats checkNodes clusterList doctor brokerStatus
-            haStatus standbyStatus getBrokerEpoch migrateCheck switchCheck closeCheck statsAll getBrokerConfig
-            archiveStatus getNamesrvConfig getSyncStateSet getControllerMetaData getControllerConfig
-            getUser listUser getAcl listAcl explainAccess exportConfigs quotaList consumeMessage
-            printMsg printMsgByQueue queryMsgByKey queryMsgByOffset queryMsgTraceById queryCq
-            timerList transactionList dlqList dlqShow status groupList consume
-            """;
 
     /** As path, blank and form. */
     private static final List<String> REFUSING_ACTIONS =
@@ -219,17 +196,19 @@ class ChangeWalkTest {
 
     @Test
     void everyCommandIsClassified() {
-        Set<String> classified =
-                new TreeSet<>(List.of((OF_NAMED_SERVERS + READING + OF_SITES).split("\\s+")));
+        Set<String> classified = new TreeSet<>(List.of(OF_SITES));
         Stream.concat(REFUSING.stream(), GOING_ON.stream())
                 .forEach(it -> classified.add(it.split(" ", -1)[0]));
         Set<String> all = new TreeSet<>();
-        new AllCommands().commands().forEach(it -> all.add(it.name()));
+        new AllCommands()
+                .commands().stream()
+                        .filter(it -> it.reach() == Command.Reach.ALL_SETS)
+                        .forEach(it -> all.add(it.name()));
 
         assertEquals(
                 Set.of(),
                 without(all, classified),
-                "say what these do while a replica set is missing");
+                "say what these do while a replica set is missing, or declare that they change less");
         assertEquals(Set.of(), without(classified, all));
     }
 

@@ -33,6 +33,7 @@ public final class ArchiveCommands {
 
     public static Command status() {
         return Command.named("archiveStatus", Subject.CLUSTER)
+                .readsOnly()
                 .purpose("show what masters have archived, what waits, and what is wrong")
                 .with(OptionTexts.brokerOrCluster())
                 .examples("-c DefaultCluster", BROKER)
@@ -79,6 +80,7 @@ public final class ArchiveCommands {
 
     private static Command.Builder ofMaster(String name, String purpose) {
         return Command.named(name, Subject.CLUSTER)
+                .changesWhatItNames()
                 .purpose(purpose)
                 .required("b", "brokerAddr", "address of the master, host:port");
     }

@@ -46,6 +46,7 @@ public final class BrokerStatus {
 
     private static Command command(String name, String purpose, Consumer<Invocation> action) {
         return Command.named(name, Subject.CLUSTER)
+                .readsOnly()
                 .purpose(purpose)
                 .with(OptionTexts.brokerOrCluster())
                 .examples("-b 192.0.2.1:10911", "-c DefaultCluster")

@@ -65,6 +65,7 @@ public final class CheckNodes {
 
     public static Command command() {
         return Command.named("checkNodes", Subject.CLUSTER)
+                .readsOnly()
                 .purpose("say whether the cluster is whole, or whether a node or zone may stop")
                 .required("a", "controllerAddress", "any controller, host:port")
                 .with(

@@ -18,6 +18,7 @@ public final class CleanBrokerMetadata {
 
     public static Command command() {
         return Command.named("cleanBrokerMetadata", Subject.NAME_SERVERS)
+                .changesWhatItNames()
                 .destructive()
                 .purpose("make the controllers forget stopped brokers that will not return")
                 .required("a", "controllerAddress", "any controller, host:port")

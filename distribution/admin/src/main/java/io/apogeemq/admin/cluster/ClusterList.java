@@ -22,6 +22,7 @@ public final class ClusterList {
 
     public static Command command() {
         return Command.named("clusterList", Subject.CLUSTER)
+                .readsOnly()
                 .purpose("list brokers with version, load and disk usage")
                 .flag("m", "moreStats", "messages per day instead of load")
                 .with(Repetition.option())

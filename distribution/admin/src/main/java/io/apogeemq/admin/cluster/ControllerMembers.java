@@ -15,6 +15,7 @@ public final class ControllerMembers {
 
     public static Command show() {
         return Command.named("getControllerMetaData", Subject.NAME_SERVERS)
+                .readsOnly()
                 .purpose("show the controllers and their leader")
                 .with(options())
                 .examples("-a localhost:9878")
@@ -23,6 +24,7 @@ public final class ControllerMembers {
 
     public static Command add() {
         return Command.named("addController", Subject.NAME_SERVERS)
+                .changesWhatItNames()
                 .purpose("add a running, empty controller to the group")
                 .with(memberOptions())
                 .required("p", "peerAddress", "its host:port")
@@ -32,6 +34,7 @@ public final class ControllerMembers {
 
     public static Command remove() {
         return Command.named("removeController", Subject.NAME_SERVERS)
+                .changesWhatItNames()
                 .destructive()
                 .purpose("remove a controller from the group")
                 .with(memberOptions())

@@ -23,6 +23,7 @@ public final class DoctorCommand {
 
     public static Command command() {
         return Command.named("doctor", Subject.CLUSTER)
+                .readsOnly()
                 .purpose("check the cluster, and say what is wrong and what to do")
                 .with(DiagnosisOutput.languageOption())
                 .with(

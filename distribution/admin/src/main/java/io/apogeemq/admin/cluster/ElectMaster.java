@@ -13,6 +13,7 @@ public final class ElectMaster {
 
     public static Command command() {
         return Command.named("electMaster", Subject.NAME_SERVERS)
+                .changesWhatItNames()
                 .destructive()
                 .purpose("make a broker the master; messages that it lacks are lost")
                 .required("a", "controllerAddress", "any controller, host:port")

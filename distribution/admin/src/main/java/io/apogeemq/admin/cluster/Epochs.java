@@ -20,6 +20,7 @@ public final class Epochs {
 
     public static Command command() {
         return Command.named("getBrokerEpoch", Subject.CLUSTER)
+                .readsOnly()
                 .purpose("show which elected master has written which part of the log")
                 .with(
                         OptionTexts.oneOf(

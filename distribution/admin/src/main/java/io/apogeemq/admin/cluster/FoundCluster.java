@@ -42,6 +42,7 @@ public final class FoundCluster {
 
     public static Command command() {
         return Command.named("foundCluster", Subject.CLUSTER)
+                .changesWhatItNames()
                 .destructiveWith("force", "restored", "longest", "without")
                 .purpose("list what each node has, and let nodes go on that wait for data")
                 .flag(null, "force", "go on without absent nodes, and with empty or old stores")

@@ -19,6 +19,7 @@ public final class HaStatusCommand {
 
     public static Command command() {
         return Command.named("haStatus", Subject.CLUSTER)
+                .readsOnly()
                 .purpose("show which slaves a master has, and how far they are")
                 .with(OptionTexts.brokerOrCluster())
                 .with(Repetition.option())

@@ -21,6 +21,7 @@ public final class InSyncSets {
 
     public static Command command() {
         return Command.named("getSyncStateSet", Subject.NAME_SERVERS)
+                .readsOnly()
                 .purpose("show the elected master of each broker name, and who can replace it")
                 .required("a", "controllerAddress", "any controller, host:port")
                 .value("b", "brokerName", "only this broker name")

@@ -14,6 +14,7 @@ public final class KeyValues {
 
     public static Command update() {
         return Command.named("updateKvConfig", Subject.NAME_SERVERS)
+                .changesWhatItNames()
                 .purpose("set an entry of the NameServers' key-value store")
                 .with(options())
                 .required("v", "value", "its value")
@@ -23,6 +24,7 @@ public final class KeyValues {
 
     public static Command delete() {
         return Command.named("deleteKvConfig", Subject.NAME_SERVERS)
+                .changesWhatItNames()
                 .destructive()
                 .purpose("delete an entry of the NameServers' key-value store")
                 .with(options())

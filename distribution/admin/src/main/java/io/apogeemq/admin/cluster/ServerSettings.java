@@ -22,6 +22,7 @@ public final class ServerSettings {
 
     public static Command ofNameServers() {
         return Command.named("getNamesrvConfig", Subject.NAME_SERVERS)
+                .readsOnly()
                 .purpose("show the effective settings of the NameServers")
                 .examples("")
                 .runs(
@@ -34,6 +35,7 @@ public final class ServerSettings {
 
     public static Command ofControllers() {
         return Command.named("getControllerConfig", Subject.NAME_SERVERS)
+                .readsOnly()
                 .purpose("show the effective settings of controllers")
                 .with(controllers())
                 .examples(CONTROLLERS)
@@ -47,6 +49,7 @@ public final class ServerSettings {
 
     public static Command updateNameServers() {
         return Command.named("updateNamesrvConfig", Subject.NAME_SERVERS)
+                .changesWhatItNames()
                 .purpose("change a setting of the running NameServers")
                 .with(withChange(new Options()))
                 .examples("-k orderMessageEnable -v true")
@@ -61,6 +64,7 @@ public final class ServerSettings {
 
     public static Command updateControllers() {
         return Command.named("updateControllerConfig", Subject.NAME_SERVERS)
+                .changesWhatItNames()
                 .purpose("change a setting of running controllers")
                 .with(withChange(controllers()))
                 .examples(CONTROLLERS + " -k enableElectUncleanMaster -v false")

@@ -31,6 +31,7 @@ public final class StatsAll {
 
     public static Command command() {
         return Command.named("statsAll", Subject.CLUSTER)
+                .readsOnly()
                 .purpose("show traffic and backlog of all topics and groups")
                 .flag("a", "activeTopic", "only topics with traffic in the last 24 hours")
                 .value("t", "topic", "only this topic")

@@ -18,6 +18,7 @@ public final class StatusCommand {
 
     public static Command command() {
         return Command.named("status", Subject.CLUSTER)
+                .readsOnly()
                 .purpose("show nodes, rates, lagging groups and findings on one screen")
                 .examples("", "--output json")
                 .runs(StatusCommand::run);

@@ -43,6 +43,7 @@ public final class WritePermission {
 
     private static Command command(String verb, String purpose, Change change) {
         return Command.named(verb + "WritePerm", Subject.NAME_SERVERS)
+                .changesWhatItNames()
                 .purpose(purpose)
                 .required("b", "brokerName", "name of the broker")
                 .examples("-b broker-a")

@@ -29,6 +29,7 @@ public final class ListCopyJobs {
                         "release",
                         "keep no log for the job of this name, whose own broker is gone"));
         return Command.named("copyJobs", Subject.SCALING)
+                .changesWhatItNames()
                 .destructiveWith("forget", "release")
                 .purpose("show the copy jobs of a broker, and the log that it keeps for others")
                 .required("b", "brokerAddr", "address of a master")

@@ -16,6 +16,7 @@ public final class QuotaList {
 
     public static Command command() {
         return Command.named("quotaList", Subject.SCALING)
+                .readsOnly()
                 .purpose("show the quotas of topics and groups on each broker")
                 .with(FlowTargets.options())
                 .examples("-c DefaultCluster")

@@ -24,6 +24,7 @@ public final class BrokerConsumeStats {
 
     public static Command command() {
         return Command.named("brokerConsumeStats", Subject.GROUPS)
+                .readsOnly()
                 .purpose("show the lag of all groups on one broker")
                 .required("b", "brokerAddr", "address of the broker, host:port")
                 .value("t", "timeoutMillis", "timeout (default 50000)")

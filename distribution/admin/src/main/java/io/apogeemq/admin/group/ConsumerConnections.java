@@ -22,6 +22,7 @@ public final class ConsumerConnections {
 
     public static Command command() {
         return Command.named("consumerConnection", Subject.GROUPS)
+                .readsOnly()
                 .purpose("show the connected members of a consumer group and their subscriptions")
                 .required("g", "consumerGroup", "name of the group")
                 .value("b", "brokerAddr", "only members connected to this broker")

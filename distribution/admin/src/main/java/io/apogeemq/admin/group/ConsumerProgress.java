@@ -44,6 +44,7 @@ public final class ConsumerProgress {
 
     public static Command command() {
         return Command.named("consumerProgress", Subject.GROUPS)
+                .readsOnly()
                 .purpose("show the lag of consumer groups")
                 .value("g", "groupName", "all queues of this group")
                 .value("t", "topicName", "only this topic")

@@ -39,6 +39,7 @@ public final class ConsumerStates {
 
     public static Command command() {
         return Command.named("consumerStatus", Subject.GROUPS)
+                .readsOnly()
                 .purpose("ask the members of a group for their queues, rates and threads")
                 .required("g", "consumerGroup", "name of the group")
                 .value("i", "clientId", "print the state of this member; no files")

@@ -13,6 +13,7 @@ public final class ExplainConsumer {
 
     public static Command command() {
         return Command.named("explainConsumer", Subject.GROUPS)
+                .readsOnly()
                 .purpose("say why a consumer group does not progress, and what to do")
                 .required("g", "consumerGroup", "name of the group")
                 .value(

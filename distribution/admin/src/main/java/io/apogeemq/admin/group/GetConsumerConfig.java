@@ -24,6 +24,7 @@ public final class GetConsumerConfig {
 
     public static Command command() {
         return Command.named("getConsumerConfig", Subject.GROUPS)
+                .readsOnly()
                 .purpose("show the settings of a consumer group on all brokers")
                 .required("g", "groupName", "name of the group")
                 .examples("-g billing")

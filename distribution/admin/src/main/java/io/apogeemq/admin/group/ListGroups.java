@@ -17,6 +17,7 @@ public final class ListGroups {
 
     public static Command command() {
         return Command.named("groupList", Subject.GROUPS)
+                .readsOnly()
                 .purpose("list consumer groups with members, lag and open dead letters")
                 .examples("", "--output json")
                 .runs(ListGroups::run);

@@ -16,6 +16,7 @@ public final class ProducerConnections {
 
     public static Command command() {
         return Command.named("producerConnection", Subject.GROUPS)
+                .readsOnly()
                 .purpose("show the connected members of a producer group")
                 .required("g", "producerGroup", "name of the group")
                 .required("t", "topic", "a topic it sends to")

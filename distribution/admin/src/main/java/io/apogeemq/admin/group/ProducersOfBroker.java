@@ -14,6 +14,7 @@ public final class ProducersOfBroker {
 
     public static Command command() {
         return Command.named("producer", Subject.GROUPS)
+                .readsOnly()
                 .purpose("list all producers that are connected to a broker")
                 .required("b", "broker", "the broker, host:port")
                 .examples("-b 192.0.2.1:10911")

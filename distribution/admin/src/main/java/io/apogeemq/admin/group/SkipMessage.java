@@ -14,6 +14,7 @@ public final class SkipMessage {
 
     public static Command command() {
         return Command.named("skipMessage", Subject.GROUPS)
+                .changesWhatItNames()
                 .destructive()
                 .purpose("move a group past the one message that blocks a queue")
                 .required("g", "group", "name of the group")

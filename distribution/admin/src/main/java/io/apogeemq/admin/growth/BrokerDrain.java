@@ -21,6 +21,7 @@ public final class BrokerDrain {
 
     public static Command command() {
         return Command.named(NAME, Subject.SCALING)
+                .changesWhatItNames()
                 .destructive()
                 .purpose("let consumers empty a broker, so that it can be stopped for good")
                 .required("b", "brokerName", "name of the broker")

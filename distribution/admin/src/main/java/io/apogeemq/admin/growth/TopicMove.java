@@ -22,6 +22,7 @@ public final class TopicMove {
 
     public static Command command() {
         return Command.named(NAME, Subject.SCALING)
+                .changesWhatItNames()
                 .destructive()
                 .purpose(
                         "move a topic to another broker, with its messages and the offsets of its groups")

@@ -46,6 +46,7 @@ public final class TopicSwitch {
 
     public static Command command() {
         return Command.named(NAME, Subject.CLUSTER)
+                .changesWhatItNames()
                 .destructiveWith("ignoreGroup", "force")
                 .purpose(
                         "send a topic's new messages to the nodes, while its groups finish Apache's brokers")

@@ -44,6 +44,7 @@ public final class ListDeadLetters {
 
     public static Command command() {
         return Command.named("dlqList", Subject.MESSAGES)
+                .readsOnly()
                 .purpose("list the groups that have dead letters, or the dead letters of one group")
                 .value("g", "groupName", "consumer group (default: a summary of" + " all)")
                 .with(DeadLetterOptions.options())

@@ -48,6 +48,7 @@ public final class PrintMessages {
 
     public static Command ofTopic() {
         return Command.named("printMsg", Subject.MESSAGES)
+                .readsOnly()
                 .purpose("print all messages of a topic")
                 .with(options(true))
                 .examples("-t orders", "-t orders -s 'created || paid' -b 2026-01-31#08:00:00:000")
@@ -56,6 +57,7 @@ public final class PrintMessages {
 
     public static Command ofQueue() {
         return Command.named("printMsgByQueue", Subject.MESSAGES)
+                .readsOnly()
                 .purpose("print the messages of one queue, or count them by tag")
                 .with(options(false))
                 .required("a", "brokerName", "name of the broker")

@@ -22,6 +22,7 @@ public final class QueryConsumeQueue {
 
     public static Command command() {
         return Command.named("queryCq", Subject.MESSAGES)
+                .readsOnly()
                 .purpose("show where the entries of a queue point into the log")
                 .required("t", "topic", "name of the topic")
                 .required("q", "queue", "the queue id")

@@ -26,6 +26,7 @@ public final class QueryMessageById {
 
     public static Command command() {
         return Command.named("queryMsgById", Subject.MESSAGES)
+                .changesWhatItNames()
                 .purpose("show a message by its id")
                 .value("t", "topic", "its topic (default: all; needed with -s and -d)")
                 .required("i", "msgId", "offset id or producer-assigned id; several: id,id")

@@ -30,6 +30,7 @@ public final class QueryMessageByKey {
 
     public static Command command() {
         return Command.named("queryMsgByKey", Subject.MESSAGES)
+                .readsOnly()
                 .purpose("list the messages with a key")
                 .required("t", "topic", "their topic")
                 .required("k", "msgKey", "the key")

@@ -17,6 +17,7 @@ public final class QueryMessageByOffset {
 
     public static Command command() {
         return Command.named("queryMsgByOffset", Subject.MESSAGES)
+                .readsOnly()
                 .purpose("show the message at an offset of a queue")
                 .required("t", "topic", "its topic")
                 .required("b", "brokerName", "name of its broker")

@@ -20,6 +20,7 @@ public final class QueryMessageByUniqueKey {
 
     public static Command command() {
         return Command.named("queryMsgByUniqueKey", Subject.MESSAGES)
+                .changesWhatItNames()
                 .purpose("show a message by its producer-assigned id")
                 .value("t", "topic", "its topic (default: all; needed with -d)")
                 .required("i", "msgId", "producer-assigned id")

@@ -42,6 +42,7 @@ public final class QueryMessageTrace {
 
     public static Command command() {
         return Command.named("queryMsgTraceById", Subject.MESSAGES)
+                .readsOnly()
                 .purpose("show the history of a message in every group")
                 .value("i", "msgId", "the message's producer-assigned id, or an offset id")
                 .value("k", "msgKey", "in place of the id: the newest message with this key")

@@ -14,6 +14,7 @@ public final class ResumeTransaction {
 
     public static Command command() {
         return Command.named("resumeCheckHalfMessage", Subject.MESSAGES)
+                .changesWhatItNames()
                 .purpose("ask the producer again about a transaction that was given up")
                 .required("i", "msgId", "offset id of its message in TRANS_CHECK_MAX_TIME_TOPIC")
                 .examples("-i 7F00000100002A9F0000000000000000")

@@ -28,6 +28,7 @@ public final class SendMessage {
 
     public static Command command() {
         return Command.named("sendMessage", Subject.MESSAGES)
+                .changesWhatItNames()
                 .purpose("send one message")
                 .required("t", "topic", "topic to send to")
                 .required("p", "body", "body, sent as UTF-8")

@@ -11,6 +11,7 @@ public final class ShowDeadLetter {
 
     public static Command command() {
         return Command.named("dlqShow", Subject.MESSAGES)
+                .readsOnly()
                 .purpose("show a dead letter with all properties and its body")
                 .required("g", "groupName", "consumer group")
                 .required("i", "msgId", "producer-assigned id or offset id")

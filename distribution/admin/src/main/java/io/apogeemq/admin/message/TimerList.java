@@ -26,6 +26,7 @@ public final class TimerList {
 
     public static Command command() {
         return Command.named("timerList", Subject.MESSAGES)
+                .readsOnly()
                 .purpose(
                         "list the messages that wait for a time or delay level, the next due ones first")
                 .with(OptionTexts.brokerOrCluster())

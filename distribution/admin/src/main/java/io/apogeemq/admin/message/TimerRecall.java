@@ -18,6 +18,7 @@ public final class TimerRecall {
 
     public static Command command() {
         return Command.named("timerRecall", Subject.MESSAGES)
+                .changesWhatItNames()
                 .destructive()
                 .purpose("recall a message before its delivery time, so that it is not delivered")
                 .required("b", "brokerAddr", "broker that has it")

@@ -25,6 +25,7 @@ public final class TransactionList {
 
     public static Command command() {
         return Command.named("transactionList", Subject.MESSAGES)
+                .readsOnly()
                 .purpose("list the transactions that are neither committed nor rolled back")
                 .with(OptionTexts.brokerOrCluster())
                 .value("m", "maxNum", "maximum number per broker (default: " + DEFAULT_MOST + ")")

@@ -38,6 +38,7 @@ public final class ExportConfigs {
 
     public static Command command() {
         return Command.named("exportConfigs", Subject.METADATA)
+                .readsOnly()
                 .purpose("write the main settings of a cluster's masters to configs.json")
                 .required("c", "clusterName", "name of the cluster")
                 .with(ExportFile.option())

@@ -57,6 +57,7 @@ public final class CloseCheck {
 
     public static Command command() {
         return Command.named("closeCheck", Subject.USERS)
+                .readsOnly()
                 .purpose(
                         "list the users of nodes that stand open, and the clients that closing would lock out")
                 .value(

@@ -19,6 +19,7 @@ public final class Migrate {
 
     public static Command command() {
         return Command.named("migrate", Subject.CLUSTER)
+                .changesWhatItNames()
                 .destructive()
                 .purpose(
                         "replace a running master by its slave: from Apache's broker to ours, or back")

@@ -28,6 +28,7 @@ public final class MigrateCheck {
 
     public static Command command() {
         return Command.named("migrateCheck", Subject.CLUSTER)
+                .readsOnly()
                 .purpose(
                         "say how to replace Apache's brokers, what we lack, and which settings differ")
                 .value("c", "clusterName", "only this cluster")

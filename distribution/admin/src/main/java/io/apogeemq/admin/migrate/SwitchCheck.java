@@ -29,6 +29,7 @@ public final class SwitchCheck {
 
     public static Command command() {
         return Command.named("switchCheck", Subject.CLUSTER)
+                .readsOnly()
                 .purpose("say what still keeps each of Apache's brokers alive beside the nodes")
                 .repeatable(
                         "ignoreGroup",

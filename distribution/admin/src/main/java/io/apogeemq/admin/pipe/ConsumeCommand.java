@@ -12,6 +12,7 @@ public final class ConsumeCommand {
 
     public static Command command() {
         return Command.named("consume", Subject.MESSAGES)
+                .changesWhatItNames()
                 .purpose("print a topic's messages, one a line, and move no group's offset")
                 .required("t", "topic", "topic to read")
                 .value(

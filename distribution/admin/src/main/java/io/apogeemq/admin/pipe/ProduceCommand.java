@@ -58,6 +58,7 @@ public final class ProduceCommand {
 
     public static Command command() {
         return Command.named("produce", Subject.MESSAGES)
+                .changesWhatItNames()
                 .purpose("send each line of standard input, or a whole file")
                 .required("t", "topic", "topic to send to")
                 .value("f", "file", "send this file as one message, or read it as --input says")

@@ -50,6 +50,7 @@ public final class ChangeNodes {
 
     public static Command add() {
         return Command.named("addNode", Subject.CLUSTER)
+                .changesWhatItNames()
                 .purpose("add machines to a cluster of nodes, and write their folders")
                 .value(
                         "nodes",
@@ -70,6 +71,7 @@ public final class ChangeNodes {
 
     public static Command remove() {
         return Command.named("removeNode", Subject.CLUSTER)
+                .changesWhatItNames()
                 .destructive()
                 .purpose("move everything from some nodes to the others, and retire them")
                 .value("node", "names of the nodes, which may be dead")
@@ -84,6 +86,7 @@ public final class ChangeNodes {
 
     public static Command spread() {
         return Command.named("spreadZones", Subject.CLUSTER)
+                .changesWhatItNames()
                 .purpose("move brokers and controllers until any one zone may fail")
                 .with(PlanOptions.modes(STOPPING))
                 .examples("--dryRun", "--status")

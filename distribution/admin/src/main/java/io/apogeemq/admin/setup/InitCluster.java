@@ -59,6 +59,7 @@ public final class InitCluster {
 
     public static Command command() {
         return Command.named("initCluster", Subject.CLUSTER)
+                .changesWhatItNames()
                 .purpose("write the settings, secrets and certificates of a new cluster")
                 .required(
                         null,

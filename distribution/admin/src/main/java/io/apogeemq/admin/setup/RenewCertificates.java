@@ -68,6 +68,7 @@ public final class RenewCertificates {
 
     public static Command command() {
         return Command.named("renewCertificates", Subject.CLUSTER)
+                .changesWhatItNames()
                 .purpose("give all nodes new certificates, without a restart")
                 .with(Authority.options())
                 .with(SharedNames.option("add this name to every certificate, now and later"))

@@ -67,6 +67,7 @@ public final class ReplaceNode {
 
     public static Command command() {
         return Command.named("replaceNode", Subject.CLUSTER)
+                .changesWhatItNames()
                 .destructive()
                 .purpose("give up a dead machine, and write the folder for a new one")
                 .required(null, "node", "name of the dead node")

@@ -38,6 +38,7 @@ public final class WriteContext {
 
     public static Command command() {
         return Command.named("writeContext", Subject.USERS)
+                .changesWhatItNames()
                 .purpose("write a folder with which another user reaches this cluster")
                 .with(OptionTexts.required("u", "username", "name of the user"))
                 .with(PasswordOptions.group(true))

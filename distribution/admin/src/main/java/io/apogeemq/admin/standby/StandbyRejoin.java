@@ -23,6 +23,7 @@ public final class StandbyRejoin {
 
     public static Command command() {
         return Command.named("standbyRejoin", Subject.CLUSTER)
+                .changesWhatItNames()
                 .destructive()
                 .purpose("make a former primary the standby of the active site, which -n names")
                 .required("b", "brokerAddr", "the master of the site that rejoins, host:port")

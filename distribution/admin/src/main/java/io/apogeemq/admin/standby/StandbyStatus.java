@@ -19,6 +19,7 @@ public final class StandbyStatus {
 
     public static Command command() {
         return Command.named("standbyStatus", Subject.CLUSTER)
+                .readsOnly()
                 .purpose("show which site is active, and how far its standby is behind")
                 .with(OptionTexts.brokerOrCluster())
                 .examples("-c DefaultCluster", "-b 192.0.2.1:10911")

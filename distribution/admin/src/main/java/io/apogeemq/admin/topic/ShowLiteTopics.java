@@ -26,6 +26,7 @@ public final class ShowLiteTopics {
 
     public static Command list() {
         return Command.named("liteTopicList", Subject.TOPICS)
+                .readsOnly()
                 .purpose("list and search the lite topics of a parent topic, by name")
                 .required("t", "topic", "name of the parent topic")
                 .value("p", "prefix", "only names that begin with this")
@@ -45,6 +46,7 @@ public final class ShowLiteTopics {
 
     public static Command status() {
         return Command.named("liteTopicStatus", Subject.TOPICS)
+                .readsOnly()
                 .purpose("show the offsets, groups, subscribers and last messages of a lite topic")
                 .required("t", "topic", "name of the parent topic")
                 .required("l", "liteTopic", "name of the lite topic")

@@ -12,6 +12,7 @@ public final class TopicClusterList {
 
     public static Command command() {
         return Command.named("topicClusterList", Subject.TOPICS)
+                .readsOnly()
                 .purpose("list the clusters that have a topic")
                 .required("t", "topic", "name of the topic")
                 .examples("-t orders")

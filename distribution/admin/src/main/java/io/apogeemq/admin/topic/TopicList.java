@@ -26,6 +26,7 @@ public final class TopicList {
 
     public static Command command() {
         return Command.named("topicList", Subject.TOPICS)
+                .readsOnly()
                 .purpose("list the names of all topics")
                 .with(
                         OptionTexts.atMostOneOf(

@@ -20,6 +20,7 @@ public final class TopicRoute {
 
     public static Command command() {
         return Command.named("topicRoute", Subject.TOPICS)
+                .readsOnly()
                 .purpose("show the brokers of a topic")
                 .required("t", "topic", "name of the topic")
                 .flag("l", "list", "as a table")

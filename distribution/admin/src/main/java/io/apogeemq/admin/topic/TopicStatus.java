@@ -22,6 +22,7 @@ public final class TopicStatus {
 
     public static Command command() {
         return Command.named("topicStatus", Subject.TOPICS)
+                .readsOnly()
                 .purpose("show the offsets of all queues of a topic")
                 .required("t", "topic", "name of the topic")
                 .value("c", "cluster", "only the brokers of this cluster")

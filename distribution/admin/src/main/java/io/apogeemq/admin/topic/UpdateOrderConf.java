@@ -22,6 +22,7 @@ public final class UpdateOrderConf {
 
     public static Command command() {
         return Command.named("updateOrderConf", Subject.TOPICS)
+                .changesWhatItNames()
                 .purpose("show, set or delete the queues that are fixed for ordered sends")
                 .required("t", "topic", "name of the topic")
                 .required("m", "method", "get, put or delete")

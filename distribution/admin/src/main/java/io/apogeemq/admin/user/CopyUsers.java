@@ -25,6 +25,7 @@ public final class CopyUsers {
 
     public static Command users() {
         return Command.named("copyUser", Subject.USERS)
+                .changesWhatItNames()
                 .purpose("copy users with their passwords to another broker")
                 .with(betweenBrokers())
                 .value("u", "usernames", "like billing,shop (default: all)")
@@ -34,6 +35,7 @@ public final class CopyUsers {
 
     public static Command acls() {
         return Command.named("copyAcl", Subject.USERS)
+                .changesWhatItNames()
                 .purpose("copy the rules of users to another broker")
                 .with(betweenBrokers())
                 .value("s", "subjects", "like User:billing,User:shop (default: all)")

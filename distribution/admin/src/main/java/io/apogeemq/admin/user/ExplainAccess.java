@@ -23,6 +23,7 @@ public final class ExplainAccess {
 
     public static Command command() {
         return Command.named("explainAccess", Subject.USERS)
+                .readsOnly()
                 .purpose("say whether a user may do something, and which rule decides")
                 .with(OptionTexts.brokerOrCluster())
                 .required("u", "username", "name of the user")

@@ -28,6 +28,7 @@ public final class ShowUsers {
 
     public static Command getUser() {
         return Command.named("getUser", Subject.USERS)
+                .readsOnly()
                 .purpose("show a user")
                 .with(OptionTexts.brokerOrCluster())
                 .value("u", "username", "name of the user (default: all)")
@@ -37,6 +38,7 @@ public final class ShowUsers {
 
     public static Command listUser() {
         return Command.named("listUser", Subject.USERS)
+                .readsOnly()
                 .purpose("list the users")
                 .with(OptionTexts.brokerOrCluster())
                 .value("f", "filter", "only names that contain this")
@@ -46,6 +48,7 @@ public final class ShowUsers {
 
     public static Command getAcl() {
         return Command.named("getAcl", Subject.USERS)
+                .readsOnly()
                 .purpose("show the rules of a user")
                 .with(OptionTexts.brokerOrCluster())
                 .value("s", "subject", "the user, like User:billing (default: all)")
@@ -55,6 +58,7 @@ public final class ShowUsers {
 
     public static Command listAcl() {
         return Command.named("listAcl", Subject.USERS)
+                .readsOnly()
                 .purpose("list the rules of all users")
                 .with(OptionTexts.brokerOrCluster())
                 .value("s", "subject", "only subjects that contain this")
