@@ -20,12 +20,15 @@ import io.apogeemq.remoting.protocol.guard.AccessState;
 import io.apogeemq.remoting.protocol.route.TopicRouteData;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The command line of a {@link Switch}, and the checks before it begins. */
 public final class TopicSwitch {
     private static final String NAME = "topicSwitch";
     private static final String BACK = "--back";
-    private static final String DELAY_LEVELS = "messageDelayLevel";
+    private static final List<String> EQUAL_KEYS =
+            List.of("messageDelayLevel", "defaultMessageRequestMode", "defaultPopShareQueueNum");
+    private static final List<String> LIMITS = List.of("maxMessageSize", "timerMaxDelaySec");
     private static final int MAX_QUEUES = 1024;
 
     private final Invocation call;
@@ -189,16 +192,16 @@ public final class TopicSwitch {
         }
     }
 
-    /** A delay level would mean another time, or the nodes would refuse what the old brokers take. */
+    /** A delay level would mean another time, a group would pop here and pull there, or the nodes would refuse what the old brokers take. */
     private void requireSameLimits(Side old) {
         Map<String, String> ours =
                 brokers.ask(cluster.nodeSets().get(0), brokers.admin().cluster()::brokerConfig);
         for (String broker : old.names()) {
             Map<String, String> theirs =
                     brokers.ask(broker, brokers.admin().cluster()::brokerConfig);
-            for (String key : List.of(DELAY_LEVELS, "maxMessageSize", "timerMaxDelaySec")) {
+            for (String key : Stream.concat(EQUAL_KEYS.stream(), LIMITS.stream()).toList()) {
                 String wanted = theirs.getOrDefault(key, ours.get(key)).strip();
-                if (key.equals(DELAY_LEVELS)
+                if (EQUAL_KEYS.contains(key)
                         ? !wanted.equals(ours.get(key))
                         : Long.parseLong(wanted) > Long.parseLong(ours.get(key))) {
                     throw new CommandFailed(

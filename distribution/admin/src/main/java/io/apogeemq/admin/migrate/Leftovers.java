@@ -1,8 +1,5 @@
 package io.apogeemq.admin.migrate;
 
-import io.apogeemq.remoting.protocol.admin.QueryConsumeQueueRequestHeader;
-import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
-import java.util.OptionalLong;
 import io.apogeemq.admin.census.SystemTopics;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.growth.QueueRanges;
@@ -16,6 +13,8 @@ import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
+import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
+import io.apogeemq.remoting.protocol.admin.QueryConsumeQueueRequestHeader;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
 import io.apogeemq.remoting.protocol.group.ConsumerConnection;
 import java.util.ArrayList;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 final class Leftovers {
     static final String DEAD_LETTERS = "deadLetters";
     static final String ROCKS_DB = "rocksDb";
-private static final String POP_TAG = "ck";
+    private static final String POP_TAG = "ck";
 
     /**
      * One thing that keeps a broker alive.
@@ -145,11 +145,10 @@ private static final String POP_TAG = "ck";
         // The broker passes ended transactions only when it checks, once a minute by default.
         add(
                 "transactions",
-                contents.nextOffset(TopicName.TRANSACTION_HALF, 0) - ownOffset(TopicName.TRANSACTION_HALF, 0).orElse(0),
+                contents.nextOffset(TopicName.TRANSACTION_HALF, 0)
+                        - ownOffset(TopicName.TRANSACTION_HALF, 0).orElse(0),
                 "up to %d transactions are open, or have ended since its last check");
-        if (settings.containsKey("reviveQueueNum")) {
-            add("retries", unsettledPops(), "up to %d pops are not settled");
-        }
+
         Map<Integer, Long> delivered = contents.delayOffsets();
         int levels =
                 settings.getOrDefault("messageDelayLevel", "").strip().split("\\s+", -1).length;
@@ -172,12 +171,18 @@ private static final String POP_TAG = "ck";
                             .sum(),
                     "%d timed messages wait for their time");
         }
+        if (settings.containsKey("reviveQueueNum")) { // a pop is a timer first
+            add("retries", unsettledPops(), "up to %d pops are not settled");
+        }
     }
 
     /** The offset of the broker's own reader of an internal topic. */
     private OptionalLong ownOffset(String topic, int queueId) {
         return offsets.getOrDefault(topic, Map.of()).entrySet().stream()
-                .filter(it -> it.getKey().startsWith(GroupName.SYSTEM_PREFIX) && it.getValue().containsKey(queueId))
+                .filter(
+                        it ->
+                                it.getKey().startsWith(GroupName.SYSTEM_PREFIX)
+                                        && it.getValue().containsKey(queueId))
                 .mapToLong(it -> it.getValue().get(queueId))
                 .max();
     }
@@ -192,9 +197,16 @@ private static final String POP_TAG = "ck";
             long rest = queue.getValue().maxOffset() - from;
             if (rest > 0) {
                 int count = (int) Math.min(rest, ConsumeQueueEntries.MAX_ENTRIES);
-                sum += rest - contents.entries(new QueryConsumeQueueRequestHeader(topic, id, from, count, "")).entries().stream()
-                        .filter(it -> it.tagsCode() != POP_TAG.hashCode())
-                        .count();
+                sum +=
+                        rest
+                                - contents
+                                        .entries(
+                                                new QueryConsumeQueueRequestHeader(
+                                                        topic, id, from, count, ""))
+                                        .entries()
+                                        .stream()
+                                        .filter(it -> it.tagsCode() != POP_TAG.hashCode())
+                                        .count();
             }
         }
         return sum;
