@@ -61,13 +61,19 @@ class CommandReferenceTest {
             String emphasis = isRequired ? emphasis(command, choices, context) : "";
             options.add(
                     choices.stream()
-                            .map(one -> emphasis + name(one) + emphasis)
+                            .map(
+                                    one ->
+                                            emphasis
+                                                    + name(one)
+                                                    + emphasis
+                                                    + (makesDestructive(one, command) ? "†" : ""))
                             .collect(Collectors.joining(" or ")));
         }
         return "| `"
                 + command.name()
                 + "` | "
                 + command.purpose()
+                + (command.destructive().test(Set.of()) ? "†" : "")
                 + " | "
                 + String.join(", ", options)
                 + " |";
@@ -80,6 +86,11 @@ class CommandReferenceTest {
                         && choices.stream()
                                 .anyMatch(it -> context.defaultOf(it.getLongOpt()).isPresent());
         return isSupplied ? "*" : "**";
+    }
+
+    private static boolean makesDestructive(Option option, Command command) {
+        return command.destructive().test(Set.of(option.getLongOpt()))
+                && !command.destructive().test(Set.of());
     }
 
     private static String name(Option option) {

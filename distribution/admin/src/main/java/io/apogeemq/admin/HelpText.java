@@ -61,7 +61,9 @@ public final class HelpText {
         out.println("usage: mqadmin " + command.name() + " [options]");
         out.println(
                 sentence(command.purpose())
-                        + (command.reach() == Command.Reach.NOTHING ? " It changes nothing in the cluster." : ""));
+                        + (command.reach() == Command.Reach.NOTHING
+                                ? " It changes nothing in the cluster."
+                                : ""));
         out.println();
         out.println(
                 Destination.takesDefaults(command)

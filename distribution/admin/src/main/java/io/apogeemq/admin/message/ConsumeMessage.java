@@ -30,7 +30,7 @@ public final class ConsumeMessage {
 
     public static Command command() {
         return Command.named("consumeMessage", Subject.MESSAGES)
-                .readsOnly()
+                .changesWhatItNames()
                 .purpose("print messages without joining a group")
                 .required("t", "topic", "topic to read")
                 .value("b", "brokerName", "only the queues of this broker")
