@@ -50,12 +50,12 @@
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
         <netty.version>4.2.22.Final</netty.version>
-        <fastjson2.version>2.0.66</fastjson2.version>
+        <fastjson2.version>2.0.67</fastjson2.version>
         <slf4j.version>2.0.20</slf4j.version>
         <logback.version>1.6.10</logback.version>
         <commons-cli.version>1.11.0</commons-cli.version>
-        <zstd.version>1.6.0-2</zstd.version>
-        <lz4.version>1.16.0</lz4.version>
+        <zstd.version>1.6.0-3</zstd.version>
+        <lz4.version>1.17.1</lz4.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <ratis.version>3.3.0</ratis.version>
         <prometheus.version>1.10.0</prometheus.version>
@@ -63,22 +63,22 @@
         <htmx.version>2.0.10</htmx.version>
         <uplot.version>1.6.30</uplot.version>
         <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-        <aws-sdk.version>2.59.7</aws-sdk.version>
-        <grpc.version>1.85.1</grpc.version>
-        <protobuf.version>4.36.2</protobuf.version>
+        <aws-sdk.version>2.61.7</aws-sdk.version>
+        <grpc.version>1.86.0</grpc.version>
+        <protobuf.version>4.37.1</protobuf.version>
 
         <junit.version>6.1.3</junit.version>
-        <awaitility.version>4.3.0</awaitility.version>
+        <awaitility.version>4.4.1</awaitility.version>
         <jqwik.version>1.9.3</jqwik.version>
-        <archunit.version>1.5.0</archunit.version>
+        <archunit.version>1.5.1</archunit.version>
         <jmh.version>1.37</jmh.version>
-        <selenium.version>4.53.0</selenium.version>
-        <opentelemetry.version>1.68.0</opentelemetry.version>
+        <selenium.version>4.55.0</selenium.version>
+        <opentelemetry.version>1.69.1</opentelemetry.version>
         <opentelemetry.agent.version>2.20.1</opentelemetry.agent.version>
-        <micrometer.version>1.16.9</micrometer.version>
-        <h2.version>2.3.232</h2.version>
-        <postgresql.version>42.7.13</postgresql.version>
-        <mariadb.version>3.5.6</mariadb.version>
+        <micrometer.version>1.18.1</micrometer.version>
+        <h2.version>2.6.260</h2.version>
+        <postgresql.version>42.7.15</postgresql.version>
+        <mariadb.version>3.5.11</mariadb.version>
         <rocketmq5.version>5.5.1</rocketmq5.version>
         <rocketmq51.version>5.1.4</rocketmq51.version>
         <servers48.version>4.8.0</servers48.version>
