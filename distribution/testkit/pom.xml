@@ -195,81 +195,42 @@
                                     <exclude>io.netty:netty-transport-native-io_uring</exclude>
                                 </excludes>
                             </artifactSet>
+                            <!-- Of our modules, only the classes that the kit can reach. Libraries load some by name, so they stay whole. -->
+                            <minimizeJar>true</minimizeJar>
                             <filters combine.children="append">
                                 <filter>
-                                    <artifact>io.apogeemq:apogeemq-admin</artifact>
+                                    <artifact>io.netty:*</artifact>
                                     <includes>
-                                        <include>io/apogeemq/admin/*</include>
-                                        <include>io/apogeemq/admin/census/*</include>
-                                        <include>io/apogeemq/admin/doctor/*</include>
-                                        <include>io/apogeemq/admin/fanout/*</include>
-                                        <include>io/apogeemq/admin/finding/*</include>
-                                        <include>io/apogeemq/admin/lag/*</include>
-                                        <include>io/apogeemq/admin/metadata/*</include>
-                                        <include>io/apogeemq/admin/operation/*</include>
-                                        <include>io/apogeemq/admin/output/*</include>
+                                        <include>**</include>
                                     </includes>
                                 </filter>
                                 <filter>
-                                    <artifact>io.apogeemq:apogeemq-client</artifact>
+                                    <artifact>io.prometheus:*</artifact>
                                     <includes>
-                                        <include>io/apogeemq/client/admin/*</include>
-                                        <include>io/apogeemq/client/compress/*</include>
-                                        <include>io/apogeemq/client/connection/*</include>
-                                        <include>io/apogeemq/client/error/*</include>
+                                        <include>**</include>
                                     </includes>
                                 </filter>
                                 <filter>
-                                    <artifact>io.apogeemq:apogeemq-server</artifact>
+                                    <artifact>com.alibaba.fastjson2:*</artifact>
                                     <includes>
-                                        <include>io/apogeemq/logging/ControlCharacters.class</include>
-                                        <include>io/apogeemq/node/ClusterPlan*.class</include>
-                                        <include>io/apogeemq/node/NodeFiles.class</include>
-                                        <include>io/apogeemq/node/NodeKeys*.class</include>
-                                        <include>io/apogeemq/node/Plan$*.class</include>
-                                        <include>io/apogeemq/node/Plan.class</include>
-                                        <include>io/apogeemq/node/Replacements.class</include>
-                                        <include>io/apogeemq/node/Zones.class</include>
+                                        <include>**</include>
+                                    </includes>
+                                </filter>
+                                <filter>
+                                    <artifact>org.snakeyaml:*</artifact>
+                                    <includes>
+                                        <include>**</include>
                                     </includes>
                                 </filter>
                             </filters>
                             <!-- Our own packages too: the application may have any version of our client. -->
                             <relocations>
                                 <relocation>
-                                    <pattern>io.apogeemq.common</pattern>
-                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.common</shadedPattern>
-                                </relocation>
-                                <relocation>
-                                    <pattern>io.apogeemq.remoting</pattern>
-                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.remoting</shadedPattern>
-                                </relocation>
-                                <relocation>
-                                    <pattern>io.apogeemq.store</pattern>
-                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.store</shadedPattern>
-                                </relocation>
-                                <relocation>
-                                    <pattern>io.apogeemq.namesrv</pattern>
-                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.namesrv</shadedPattern>
-                                </relocation>
-                                <relocation>
-                                    <pattern>io.apogeemq.broker</pattern>
-                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.broker</shadedPattern>
-                                </relocation>
-                                <relocation>
-                                    <pattern>io.apogeemq.admin</pattern>
-                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.admin</shadedPattern>
-                                </relocation>
-                                <relocation>
-                                    <pattern>io.apogeemq.logging</pattern>
-                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.logging</shadedPattern>
-                                </relocation>
-                                <relocation>
-                                    <pattern>io.apogeemq.node</pattern>
-                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.node</shadedPattern>
-                                </relocation>
-                                <relocation>
-                                    <pattern>io.apogeemq.client</pattern>
-                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.client</shadedPattern>
+                                    <pattern>io.apogeemq.</pattern>
+                                    <shadedPattern>io.apogeemq.testkit.shaded.io.apogeemq.</shadedPattern>
+                                    <excludes>
+                                        <exclude>io.apogeemq.testkit.**</exclude>
+                                    </excludes>
                                 </relocation>
                                 <relocation>
                                     <pattern>io.netty</pattern>
