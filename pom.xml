@@ -6,7 +6,7 @@
 
     <groupId>io.apogeemq</groupId>
     <artifactId>apogeemq-parent</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
     <packaging>pom</packaging>
     <name>ApogeeMQ</name>
     <description>A message broker for RocketMQ clients</description>

@@ -35,7 +35,7 @@
         <dependency>
             <groupId>io.apogeemq</groupId>
             <artifactId>apogeemq-client-shaded</artifactId>
-            <version>0.8.0</version>
+            <version>0.9.0</version>
         </dependency>
         <!-- Any logger for slf4j 2 will do. Without one, a consumer can't say why it gets nothing. -->
         <dependency>

@@ -7,7 +7,7 @@
     <!-- It has no parent, because ours would give the proxy our versions of gRPC and protobuf. -->
     <groupId>io.apogeemq</groupId>
     <artifactId>apogeemq-peer-proxy</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
     <packaging>pom</packaging>
     <name>ApogeeMQ test peer proxy</name>
     <description>Apache RocketMQ with its proxy as a witness in tests: its class path</description>

@@ -73,6 +73,8 @@ class UpgradeIT {
             cluster.step("up-" + node, () -> cluster.restart(node, Install.shared(), log::evict));
         }
         nodes.useToolsOf(Install.shared());
+        // The last release must go on with stored settings that it doesn't know.
+        nodes.mqadmin("updateBrokerConfig -k minPasswordLength -v 12");
         log.assertIsKept();
     }
 
