@@ -126,7 +126,7 @@ public final class AtomicFile {
         }
     }
 
-    private Version version(Path path) throws AccessDeniedException {
+    private Version version(Path path) throws IOException {
         try {
             return new Version(path, files.read(path), true);
         } catch (IOException e) {
@@ -136,6 +136,9 @@ public final class AtomicFile {
                         path.toString(),
                         null,
                         "this process may not read it; change its owner or permissions");
+            }
+            if (ReadOnlyMount.isCause(e)) {
+                throw e;
             }
             log.warn("file can't be read file={} problem={}", path, e.toString());
             return new Version(path, Optional.empty(), false);

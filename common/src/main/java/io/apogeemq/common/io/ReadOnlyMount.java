@@ -42,7 +42,7 @@ public final class ReadOnlyMount {
         return text.contains(ERROR) ? text + REMEDY : text + ": " + ERROR + REMEDY;
     }
 
-    private static boolean isCause(Throwable failure) {
+    static boolean isCause(Throwable failure) {
         return failure != null
                 && (String.valueOf(failure.getMessage()).contains(ERROR)
                         || isCause(failure.getCause()));

@@ -178,10 +178,12 @@ final class ServerMain {
         if (e.getCause() instanceof StoreInUse inUse) {
             return inUse.getMessage();
         }
-        if (e.getCause() instanceof AccessDeniedException) { // the message is only the path
+        if (e.getCause() instanceof AccessDeniedException denied) {
+            String path = String.valueOf(denied.getFile());
             return String.format(
                     "%s: user '%s' may not write there",
-                    e.getMessage(), System.getProperty("user.name"));
+                    e.getMessage().contains(path) ? e.getMessage() : e.getMessage() + ": " + path,
+                    System.getProperty("user.name"));
         }
         if (e.getCause() instanceof FileAlreadyExistsException) {
             return e.getMessage() + " is not a directory";

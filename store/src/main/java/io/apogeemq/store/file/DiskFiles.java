@@ -2,6 +2,7 @@ package io.apogeemq.store.file;
 
 import io.apogeemq.common.io.DurableFiles;
 import java.io.Closeable;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -9,6 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileChannel.MapMode;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -35,12 +38,28 @@ final class DiskFiles implements StoreFiles {
 
     @Override
     public StoreFile openToRead(Path path) throws IOException {
-        return new DiskFile(new RandomAccessFile(path.toFile(), "r"));
+        return open(path, "r", AccessMode.READ);
     }
 
     @Override
     public StoreFile create(Path path) throws IOException {
-        return new DiskFile(new RandomAccessFile(path.toFile(), "rw"));
+        return open(path, "rw", AccessMode.READ, AccessMode.WRITE);
+    }
+
+    /** java.io has one exception for all failures, but callers must not take a file of another user for a damaged one. */
+    private static StoreFile open(Path path, String mode, AccessMode... needed) throws IOException {
+        try {
+            return new DiskFile(new RandomAccessFile(path.toFile(), mode));
+        } catch (FileNotFoundException e) {
+            try {
+                path.getFileSystem().provider().checkAccess(path, needed);
+            } catch (AccessDeniedException denied) {
+                throw new AccessDeniedException(path.toString(), null, "Permission denied");
+            } catch (IOException other) {
+                e.addSuppressed(other);
+            }
+            throw e;
+        }
     }
 
     @Override
