@@ -4,6 +4,8 @@ import io.apogeemq.client.consumer.LeasedMessage;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.consumer.SimpleConsumer;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.TransactionProducer;
+import io.apogeemq.client.producer.TransactionState;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.message.Message;
@@ -13,7 +15,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Fills the topics of three nodes, shelves leases, and has messages set aside. Then it creates the
+ * Fills the topics of three nodes, shelves leases, has messages set aside, and leaves a transaction open. Then it creates the
  * file that its second argument names, and keeps a consumer connected while that exists.
  */
 class WriteNodes {
@@ -48,6 +50,14 @@ class WriteNodes {
                 producer.send(named("Payments", "payment" + i).tags("paid").build());
                 paid.ack(paid.receive(1, Duration.ofMinutes(1)).get(0));
             }
+        }
+
+        try (TransactionProducer transactions =
+                TransactionProducer.builder()
+                        .sending(Producer.builder().nameServers(args[0]).group("T"))
+                        .checker(message -> TransactionState.UNKNOWN)
+                        .build()) {
+            transactions.send(named("Salvaged", "open").build(), id -> TransactionState.UNKNOWN);
         }
 
         // The group's offsets are left from before it began to broadcast.

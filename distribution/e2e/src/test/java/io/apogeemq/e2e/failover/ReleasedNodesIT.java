@@ -91,6 +91,35 @@ class ReleasedNodesIT {
                 });
     }
 
+    @Test
+    @Nightly
+    void nodesKeepAnOpenTransactionAndTheSettingsOfClouds() throws IOException {
+        openGrown(
+                "095fc630",
+                6,
+                nodes -> {
+                    assertRemembersBroadcasts(nodes);
+                    nodes.awaitAnswer("transactionList", 0, "Salvaged");
+                    nodes.awaitAnswer("getBrokerConfig -b 127.0.0.2:10921", 0, "STRICT");
+                });
+    }
+
+    @Test
+    @Nightly
+    void aNodeKeepsItsPrefix() throws IOException {
+        Path folder = Files.createDirectories(FOLDER.resolve("prefix/prefixed"));
+        try (Network network = new Network(folder.resolve("network"))) {
+            Host desk = network.newHost();
+            try (ThreeNodes nodes = new ThreeNodes(folder, desk, ThreeNodes.onLoopback(desk, 1))) {
+                unpack("095fc630", folder.getParent());
+                nodes.start(NODES.get(0));
+                nodes.mqadmin("checkNodes --wait 180");
+
+                nodes.awaitAnswer("printMsg -t Orders", 0, "mq-a", "under a prefix");
+            }
+        }
+    }
+
     private static void assertRemembersBroadcasts(ThreeNodes nodes) {
         nodes.awaitAnswer("consumerProgress -g Screens", 0, "Broadcasting: members keep");
         nodes.awaitAnswer("queryMsgTraceById --topic News -k heard", 0, "no retry left, dropped");
