@@ -4,7 +4,7 @@
 name: apogeemq-nodes
 
 x-container: &container
-  image: apogeemq-nodes
+  image: ${COMPOSE_PROJECT_NAME:-apogeemq-nodes}
   # No image is published, so one of this name in a registry is not ours.
   pull_policy: never
   init: true

@@ -16,6 +16,10 @@ public record Host(String ip, List<String> launcher) {
         return equals(LOCAL) ? "localhost" : ip;
     }
 
+    public String address(int port) {
+        return (ip.contains(":") ? "[" + ip + "]" : ip) + ":" + port;
+    }
+
     public List<String> command(String... words) {
         return Stream.concat(launcher.stream(), Stream.of(words)).toList();
     }

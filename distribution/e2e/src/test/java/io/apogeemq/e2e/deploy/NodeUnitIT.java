@@ -8,16 +8,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
-import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,21 +28,6 @@ class NodeUnitIT {
 
     private final Install install = Install.shared();
     @TempDir Path folder;
-
-    @Nightly
-    @Test
-    void theUnitPassesTheVerifierWithoutWarning() throws IOException {
-        Path unit = initCluster("--stateDir", "/data/mq").resolve("apogeemq.service");
-        Files.writeString(
-                unit, Files.readString(unit).replace("/opt/apogeemq/bin/mqnode", "/bin/true"));
-
-        OsProcess verifier =
-                finish(QUICK, "systemd-analyze", "verify", "--man=no", unit.toString());
-
-        assertEquals(0, verifier.awaitExit(Deadline.LONG), verifier::toString);
-        assertEquals(
-                List.of(), verifier.err().stream().filter(it -> it.contains("apogeemq")).toList());
-    }
 
     @ParameterizedTest
     @CsvSource({"stateDir=VOLUME/state", "archiveLocation=VOLUME", "consolePort=-1"})
@@ -97,16 +79,9 @@ class NodeUnitIT {
         }
     }
 
-    private Path initCluster(String... options) {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                install.script("mqadmin").toString(),
-                                "initCluster",
-                                "--nodes",
-                                NODE));
-        command.addAll(List.of(options));
-        OsProcess tool = finish(QUICK, command.toArray(String[]::new));
+    private Path initCluster() {
+        OsProcess tool =
+                finish(QUICK, install.script("mqadmin").toString(), "initCluster", "--nodes", NODE);
         assertEquals(0, tool.awaitExit(Deadline.LONG), tool::toString);
         return folder.resolve("cluster").resolve(NODE);
     }

@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Stands in for a container engine and for systemd: runs a command of the archive with folders of
+ * Stands in for the container engine of a pod: runs a command of the archive with folders of
  * its own in place of {@code /var/lib} and {@code /etc}. Confined to the test's thread.
  */
 final class Stage implements AutoCloseable {

@@ -3,128 +3,180 @@ package io.apogeemq.e2e.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
-import io.apogeemq.e2e.OsProcess;
-import io.apogeemq.e2e.OurClients;
-import io.apogeemq.remoting.server.TestPorts;
+import io.apogeemq.e2e.failover.Procedures;
+import io.apogeemq.e2e.journey.Journey;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** The units are valid, and their commands start and stop as systemd expects. */
+/** The manual's blocks under a real systemd. Each machine is a container. The steps build on each other. */
 @Nightly
+@Journey
 class SystemdIT {
-    private static final String HOST = "machine";
+    private static final Page PRODUCTION = new Page("production");
+    private static final String DESK =
+            """
+            export PATH=$DISTRIBUTION/bin:$PATH JAVA_OPT_EXT=-Djdk.net.hosts.file=hosts
+            [ ! -e cluster ] || export APOGEE_CONTEXT=$PWD/cluster/admin
+            ssh() { machine=$1; shift; docker exec -i $COMPOSE_PROJECT_NAME-$machine sh -ec "$*"; }
+            scp() { docker cp "$2" "$COMPOSE_PROJECT_NAME-$3/root"; }
+            await() { for _ in $(seq 120); do ! "$@" || return 0; sleep 1; done; return 1; }
+            """;
+    private static final String BOOT =
+            """
+            docker build -t $COMPOSE_PROJECT_NAME '%s'
+            docker network create --label "$LABEL" --subnet 172.29.88.0/24 $COMPOSE_PROJECT_NAME
+            for n in 1 2 3 4; do
+                docker run -d --label "$LABEL" --name $COMPOSE_PROJECT_NAME-mq$n --hostname mq$n \\
+                    --network $COMPOSE_PROJECT_NAME --network-alias mq$n --ip 172.29.88.1$n \\
+                    --cgroupns private --cap-add SYS_ADMIN --security-opt seccomp=unconfined --security-opt apparmor=unconfined \\
+                    --tmpfs /run --tmpfs /run/lock -e container=docker $COMPOSE_PROJECT_NAME
+                echo "172.29.88.1$n mq$n" >> hosts
+                await ssh mq$n systemctl is-active multi-user.target
+            done
+            docker cp . $COMPOSE_PROJECT_NAME-mq4:/root/unpacked
+            for node in mq1 mq2 mq3; do
+                docker cp . $COMPOSE_PROJECT_NAME-$node:/opt/apogeemq
+                ssh $node '%s'
+                ssh $node 'echo JAVA_OPT_EXT=-XX:TieredStopAtLevel=1 > /etc/default/apogeemq'
+            done
+            """;
 
-    @AutoClose private static final Stage STAGE = new Stage(SystemdIT.class);
+    @AutoClose private Docker docker;
+
+    @BeforeAll
+    void bootTheMachines() {
+        docker = new Docker(Install.folderFor(SystemdIT.class), "apogeemq-test-systemd");
+        run(
+                BOOT.formatted(
+                        Path.of("src/test/resources/systemd").toAbsolutePath(),
+                        PRODUCTION.find("`(useradd .*?)`")));
+    }
 
     @Test
-    void passTheVerifierWithoutWarning(@TempDir Path links) throws IOException {
-        // A unit ends a path at a space, which the folder of the checkout may have.
-        Path staged = STAGE.folder().getParent();
-        Path link = Files.createSymbolicLink(links.resolve("staged"), staged);
-        List<String> command = new ArrayList<>(List.of("systemd-analyze", "verify", "--man=no"));
-        for (String server : List.of("namesrv", "controller", "broker")) {
-            Path copy = STAGE.folder().resolve(unit(server).getFileName());
-            String text = STAGE.on(HOST, Files.readString(unit(server)));
-            Files.writeString(copy, text.replace(staged.toString(), link.toString()));
-            command.add(copy.toString());
-        }
+    @Order(1)
+    void aClusterIsSetUp() throws IOException {
+        follow("set-up");
 
-        OsProcess verifier = STAGE.finish(command.toArray(String[]::new));
+        assertTrue(follow("connect").contains("hello"));
+        assertEquals("", warningsOfTheVerifier("mq1"));
+        assertTrue(run("ssh mq1 journalctl -u apogeemq").contains("boot success"));
+    }
 
-        assertEquals(0, verifier.awaitExit(Deadline.LONG), verifier::toString);
+    @Test
+    @Order(2)
+    void aNodeComesBackAfterAKillAndAfterAReboot() {
+        run("ssh mq2 systemctl kill --signal=KILL apogeemq");
+        run(
+                "await ssh mq2 'systemctl show apogeemq | grep -x NRestarts=1'; mqadmin checkNodes --wait 300");
+
+        run("docker restart -t 180 $COMPOSE_PROJECT_NAME-mq3; mqadmin checkNodes --wait 300");
+
+        assertTrue(run("mqadmin printMsg -t orders").contains("hello"));
+    }
+
+    @Test
+    @Order(3)
+    void theNodesRestartInTurn() throws IOException {
+        follow("restart");
+
+        assertEquals("", run("ssh mq1 journalctl -u apogeemq | grep 'Failed with result' || true"));
+    }
+
+    @Test
+    @Order(4)
+    void anotherDiskNeedsTheLinesOfTheManual() {
+        run(
+                """
+                ssh mq1 'systemctl stop apogeemq; mkdir -p /data/apogeemq; cd /var/lib/apogeemq/mq1
+                    cp -r data /data/apogeemq; rm -r data; echo stateDir=/data/apogeemq >> node.conf; systemctl start apogeemq'
+                await ssh mq1 'journalctl -u apogeemq | grep "/data/apogeemq.*may not write there"'
+                ssh mq1 'chown -R apogeemq /data/apogeemq; systemctl restart apogeemq'
+                await ssh mq1 'journalctl -u apogeemq | grep "broker-a is down.*ReadWritePaths"'
+                ssh mq1 chown -R root /data/apogeemq
+                """);
+
+        run(
+                """
+                ssh mq1 'cd /etc/systemd/system; mkdir apogeemq.service.d; cat > apogeemq.service.d/override.conf' <<END
+                %sEND
+                ssh mq1 'systemctl daemon-reload; systemctl restart apogeemq'
+                mqadmin checkNodes --wait 300
+                """
+                        .formatted(PRODUCTION.blockWith("RequiresMountsFor")));
+
+        assertTrue(run("mqadmin printMsg -t orders").contains("hello"));
+    }
+
+    @Test
+    @Order(5)
+    void aWrongSettingIsNotRetried() {
+        run(
+                "ssh mq1 'echo flushDiskType=SOMETIMES >> /var/lib/apogeemq/mq1/node.conf; systemctl restart apogeemq'");
+
+        assertFailsForGood("mq1", "apogeemq");
+    }
+
+    @Test
+    @Order(6)
+    void separateServersRunAndStopCleanly() {
+        List<String> units = List.of("apogeemq-broker", "apogeemq-controller", "apogeemq-namesrv");
+        run(
+                """
+                for node in mq1 mq2 mq3; do docker kill $COMPOSE_PROJECT_NAME-$node; done
+                ssh mq4 sh -e <<'END'
+                cd unpacked
+                echo controllerDLegerPeers=n0-127.0.0.1:9878 >> conf/controller.conf
+                printf '%%s\\n' brokerName=broker-a brokerIP1=127.0.0.1 namesrvAddr=127.0.0.1:9876 enableControllerMode=true \\
+                    controllerAddr=127.0.0.1:9878 >> conf/broker.conf
+                %sEND
+                there() { ssh mq4 /opt/apogeemq/bin/mqadmin "$@" -n 127.0.0.1:9876; }
+                await there updateTopic -c DefaultCluster -t orders
+                await there sendMessage -t orders -p hello
+                ssh mq4 test -d /var/lib/apogeemq/broker/data/store/commitlog
+                """
+                        .formatted(new Page("separate-servers").blockWith("systemctl enable")));
+        assertEquals("", warningsOfTheVerifier("mq4"));
+
+        run("ssh mq4 systemctl stop " + String.join(" ", units));
+
+        units.forEach(
+                it ->
+                        assertEquals(
+                                "success",
+                                run("ssh mq4 systemctl show --value -p Result " + it),
+                                it));
+        run(
+                "ssh mq4 'echo flushDiskType=SOMETIMES >> /etc/apogeemq/broker.conf; systemctl start apogeemq-broker'");
+        assertFailsForGood("mq4", "apogeemq-broker");
+    }
+
+    /** A unit that systemd will start again is activating, and not failed. */
+    private void assertFailsForGood(String machine, String unit) {
+        run("await ssh %s systemctl is-failed %s".formatted(machine, unit));
         assertEquals(
-                List.of(),
-                verifier.err().stream().filter(line -> line.contains("apogeemq")).toList());
+                "0", run("ssh %s systemctl show --value -p NRestarts %s".formatted(machine, unit)));
+        assertTrue(run("ssh %s journalctl -u %s".formatted(machine, unit)).contains("SOMETIMES"));
     }
 
-    @Test
-    void runAClusterAndStopCleanly() throws IOException {
-        int namesrvPort = TestPorts.next();
-        String namesrv = "127.0.0.1:" + namesrvPort;
-        String controller = "127.0.0.1:" + TestPorts.next();
-        List<OsProcess> servers =
-                List.of(
-                        startReady("namesrv", "listenPort=" + namesrvPort),
-                        startReady("controller", "controllerDLegerPeers=n0-" + controller),
-                        startReady(
-                                "broker",
-                                "brokerIP1=127.0.0.1",
-                                "listenPort=" + TestPorts.next(),
-                                "namesrvAddr=" + namesrv,
-                                "enableControllerMode=true",
-                                "controllerAddr=" + controller));
-
-        try (OurClients clients = new OurClients(namesrv)) {
-            OurClients.send(clients.producer(), clients.newTopic(1), 0, 1);
-        }
-
-        String writable = "/var/lib/" + values("broker", "StateDirectory").get(0);
-        assertTrue(Files.exists(Path.of(STAGE.on(HOST, writable), "data/store/commitlog")));
-        for (int i = servers.size() - 1; i >= 0; i--) {
-            OsProcess server = servers.get(i);
-            server.terminate();
-            assertEquals(0, server.awaitExit(Deadline.LONG), server::toString);
-        }
+    private String warningsOfTheVerifier(String machine) {
+        return run(
+                "ssh "
+                        + machine
+                        + " 'systemd-analyze verify --man=no /etc/systemd/system/apogeemq*.service 2>&1'");
     }
 
-    @Test
-    void waitForTheirDisksAndTakeOverWhatRootHasPutThere() throws IOException {
-        for (String server : List.of("namesrv", "controller", "broker")) {
-            String state = "/var/lib/" + values(server, "StateDirectory").get(0);
-
-            assertTrue(
-                    values(server, "RequiresMountsFor").toString().contains(state + "/data/"),
-                    server);
-            assertEquals(
-                    List.of("-+/bin/chown -hR apogeemq " + state + "/ /etc/apogeemq/"),
-                    values(server, "ExecStartPre"));
-        }
+    private String follow(String procedure) throws IOException {
+        return run(Procedures.byName().get(procedure).get(0));
     }
 
-    @Test
-    void aWrongSettingIsNotRetried() throws IOException {
-        OsProcess broker = start("broker", "flushDiskType=SOMETIMES");
-
-        String code = Integer.toString(broker.awaitExit(Deadline.LONG));
-
-        String[] lasting = values("broker", "RestartPreventExitStatus").get(0).split(" ", -1);
-        assertTrue(List.of(lasting).contains(code), broker::toString);
-    }
-
-    private static OsProcess startReady(String server, String... settings) throws IOException {
-        int port = TestPorts.next();
-        OsProcess process =
-                start(server, String.join("\n", settings) + "\nmetricsPromExporterPort=" + port);
-        Stage.awaitOk(process, "http://127.0.0.1:" + port + "/readyz");
-        return process;
-    }
-
-    private static OsProcess start(String server, String settings) throws IOException {
-        STAGE.write(HOST, "/etc/apogeemq/" + server + ".conf", settings);
-        Map<String, String> environment = new HashMap<>();
-        values(server, "Environment").forEach(line -> Stage.assign(line, environment));
-        String command = values(server, "ExecStart").get(0);
-        return STAGE.start(HOST, environment, List.of(command.split(" ", -1)));
-    }
-
-    private static List<String> values(String server, String key) throws IOException {
-        return Files.readAllLines(unit(server)).stream()
-                .filter(line -> line.startsWith(key + "="))
-                .map(line -> line.substring(key.length() + 1))
-                .toList();
-    }
-
-    private static Path unit(String server) {
-        return STAGE.deployFile("systemd/apogeemq-" + server + ".service");
+    private String run(String script) {
+        return docker.run(DESK + script);
     }
 }

@@ -17,40 +17,31 @@ import io.apogeemq.e2e.failover.ThreeNodes;
 import io.apogeemq.e2e.failover.Traffic;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Runs the commands of the page "Trying a cluster", each on a machine of its own. */
+/** Runs the commands of the page "Trying a cluster", also in a real Docker engine. */
 @Nightly
 class TryingAClusterIT {
-    private static final Path PAGE = Path.of("../../docs/operating/trying.md");
-    private static final String COMPOSE = "docker compose ";
+    private static final Page PAGE = new Page("trying");
+    private static final List<Application> APPLICATIONS =
+            List.of(Application.APACHE5, Application.SDK);
 
     @AutoClose private final Stage stage = new Stage(TryingAClusterIT.class);
     @AutoClose private final Network network = new Network(stage.folder().resolve("network"));
-    @AutoClose private ComposeEngine compose;
-    @AutoClose private Traffic traffic;
-    private Host desk;
-
-    @BeforeEach
-    void takeAMachine() {
-        network.obstacle().ifPresent(why -> abort(NOT_SHOWN + "no network namespaces: " + why));
-        desk = network.newHost();
-    }
 
     @Test
     void theScriptStartsThreeNodesThatSurviveAKill() throws IOException {
+        network.obstacle().ifPresent(why -> abort(NOT_SHOWN + "no network namespaces: " + why));
+        Host desk = network.newHost();
         Path home = Install.in(stage.folder().resolve("a newcomer's folder")).home();
         String script =
-                "cd \"$0\"; trap 'bin/cluster stop' EXIT\n" + onPage("```sh\n(bin/cluster[^`]*)");
+                "cd \"$0\"; trap 'bin/cluster stop' EXIT\n" + PAGE.blockWith("bin/cluster start");
 
         OsProcess shell =
                 stage.begin(
@@ -66,77 +57,62 @@ class TryingAClusterIT {
 
     @Test
     void composeServesTheHostThroughAKillAndKeepsEverythingWhenItIsDown() throws IOException {
-        compose = new ComposeEngine(stage, network, desk, onPage("COMPOSE_FILE=deploy/(.*)"));
-        String printed = "";
-        for (String line : Files.readAllLines(PAGE)) {
-            if (line.startsWith(COMPOSE)) {
-                printed = compose.run(line.substring(COMPOSE.length()));
-            }
-        }
-        mqadmin("sendMessage -t greetings -p before-the-stop");
-        startApplications(printed);
+        try (var docker = new Docker(stage.folder(), "apogeemq-test-nodes");
+                var traffic = new Traffic(stage.folder(), APPLICATIONS)) {
+            docker.export("COMPOSE_FILE", PAGE.find("COMPOSE_FILE=(.*)"));
+            String keys = docker.run("{ " + PAGE.blockWith("compose up") + "} | grep Key=");
+            mqadmin(docker, "sendMessage -t greetings -p before-the-stop");
+            traffic.start(prepareSite(docker, keys).bySet(), Duration.ofSeconds(2));
 
-        for (String step : List.of("kill mq2", "start mq2", "down", "up --wait")) {
-            traffic.step(step);
-            compose.run(step);
-            if (!step.equals("down")) {
-                traffic.playFor(Duration.ofSeconds(10));
-                traffic.awaitSteady();
+            for (String step : List.of("kill mq2", "start mq2", "down", "up --wait")) {
+                traffic.step(step);
+                docker.run("docker compose " + step);
+                if (!step.equals("down")) {
+                    traffic.playFor(Duration.ofSeconds(10));
+                    traffic.awaitSteady();
+                }
             }
-        }
 
-        traffic.finish(group -> true);
-        assertTrue(mqadmin("printMsg -t greetings").contains("before-the-stop"));
-        assertTrue(Files.exists(compose.volume("mq1").resolve("data/broker-a/commitlog")));
+            traffic.finish(group -> true);
+            assertTrue(mqadmin(docker, "printMsg -t greetings").contains("before-the-stop"));
+        }
     }
 
-    private void startApplications(String keys) throws IOException {
+    private Application.Site prepareSite(Docker docker, String keys) throws IOException {
         var context = new Properties();
         context.load(new StringReader(keys));
         var user =
                 new Credentials(context.getProperty("accessKey"), context.getProperty("secretKey"));
         String console =
-                "curl -sSf --noproxy * --cacert ca.pem -u %s:%s %s/api/v1/topics/orders"
+                "curl -sSf --noproxy '*' --cacert ca.pem -u %s:%s %s/api/v1/topics/orders"
                         .formatted(
-                                user.accessKey(), user.secretKey(), onPage("console \\| `(.*?)`"));
-        assertTrue(
-                stage.run(desk.command(console.split(" ")).toArray(String[]::new))
-                        .contains("broker-c"));
+                                user.accessKey(),
+                                user.secretKey(),
+                                PAGE.find("console \\| `(.*?)`"));
+        assertTrue(docker.run(console).contains("broker-c"));
 
-        List<Application> applications = List.of(Application.APACHE5, Application.SDK);
-        mqadmin("checkNodes --wait 150");
-        for (Application application : applications) {
+        mqadmin(docker, "checkNodes --wait 150");
+        for (Application application : APPLICATIONS) {
             for (int set = 0; set < 3; set++) {
                 mqadmin(
+                        docker,
                         "updateTopic -r 1 -w 1 -t %s-broker-%c -b mq%d:%d"
                                 .formatted(application, 'a' + set, set + 1, 10_911 + 10 * set));
             }
         }
         List<String> options =
                 ThreeNodes.optionsOfApachesClient(
-                        stage.folder().resolve("hosts"), stage.folder().resolve("ca.pem"));
+                        stage.folder().resolve("hosts"), docker.home().resolve("ca.pem"));
         ThreeNodes.writeHosts(stage.folder(), Map.of());
-        var site =
-                new Application.Site(
-                        desk,
-                        onPage("NameServers \\| `(.*?)`"),
-                        onPage("gRPC \\| `(.*?)`"),
-                        user,
-                        options);
-        traffic = new Traffic(stage.folder(), applications);
-        traffic.start(site.bySet(), Duration.ofSeconds(2));
+        return new Application.Site(
+                Host.LOCAL,
+                PAGE.find("NameServers \\| `(.*?)`"),
+                PAGE.find("gRPC \\| `(.*?)`"),
+                user,
+                options);
     }
 
-    private String mqadmin(String arguments) throws IOException {
-        return compose.run("exec mq1 mqadmin " + arguments);
-    }
-
-    private static String onPage(String pattern) throws IOException {
-        return Pattern.compile(pattern)
-                .matcher(Files.readString(PAGE))
-                .results()
-                .findFirst()
-                .orElseThrow()
-                .group(1);
+    private static String mqadmin(Docker docker, String arguments) {
+        return docker.run("docker compose exec mq1 mqadmin " + arguments);
     }
 }

@@ -159,7 +159,7 @@ public record ControllersView(ThreeNodes nodes, AdminClient admin) {
                         RequestCode.CONTROLLER_GET_SYNC_STATE_DATA,
                         CommandHeader.EMPTY,
                         ("[\"" + SyncStateData.ALL_NAMES + "\"]").getBytes(UTF_8));
-        String address = nodes.host(node).ip() + ":" + ClusterPlan.CONTROLLER_PORT;
+        String address = nodes.host(node).address(ClusterPlan.CONTROLLER_PORT);
         try {
             return Optional.of(
                             Response.take(

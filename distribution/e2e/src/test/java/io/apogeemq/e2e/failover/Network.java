@@ -1,5 +1,8 @@
 package io.apogeemq.e2e.failover;
 
+import static io.apogeemq.common.SkipReasons.NOT_SHOWN;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.OsProcess;
@@ -22,7 +25,12 @@ import java.util.stream.Stream;
  * <p>Confined to the test's thread.
  */
 public final class Network implements AutoCloseable {
-    private static final String FORWARD = "echo 1 >/proc/sys/net/ipv4/ip_forward";
+    /** Then hosts have no IPv4 address but that of their loopback device. */
+    private static final boolean IS_IPV6 = Boolean.getBoolean("test.ipv6");
+
+    private static final String IP = IS_IPV6 ? "ip -6 " : "ip ";
+    private static final String FORWARD =
+            "echo 1 >/proc/sys/net/" + (IS_IPV6 ? "ipv6/conf/all/forwarding" : "ipv4/ip_forward");
 
     /** Third bytes of link-local subnets that no cloud uses. No broker of another test takes such an address for its own. */
     private static final int FIRST_SUBNET = 32;
@@ -41,6 +49,9 @@ public final class Network implements AutoCloseable {
         this.folder = folder;
         String trial = "ip link add type veth; ip rule add blackhole; nsenter -V; " + FORWARD;
         obstacle = failureOf(Host.LOCAL, "unshare --net sh -ec '" + trial + "'");
+        assumeTrue(
+                obstacle.isEmpty() || !IS_IPV6,
+                NOT_SHOWN + "no namespaces with IPv6: " + obstacle.orElse(""));
         if (obstacle.isEmpty()) {
             List<String> inRouter = newNamespace();
             subnet =
@@ -69,7 +80,7 @@ public final class Network implements AutoCloseable {
     }
 
     private String address(int host) {
-        return "169.254." + subnet + "." + host;
+        return IS_IPV6 ? "fd4d:5100:" + subnet + "::" + host : "169.254." + subnet + "." + host;
     }
 
     /** Its name at both ends. That of the local host is taken for as long as the subnet is. */
@@ -121,13 +132,24 @@ public final class Network implements AutoCloseable {
         String device = device(subnet);
         bringUp(device, host, router);
         bringUp(device, router, host);
-        run(host, "ip route add " + address(0) + "/24 via " + router.ip());
+        run(
+                host,
+                IP + "route add " + address(0) + (IS_IPV6 ? "/64" : "/24") + " via " + router.ip());
         return host;
     }
 
     private void bringUp(String device, Host host, Host peer) {
-        run(host, "ip address add " + host.ip() + " peer " + peer.ip() + " dev " + device);
         run(host, "ip link set " + device + " up");
+        run(
+                host,
+                IP
+                        + "address add "
+                        + host.ip()
+                        + " peer "
+                        + peer.ip()
+                        + " dev "
+                        + device
+                        + (IS_IPV6 ? " nodad" : ""));
     }
 
     /** Drops the packets of one direction. Neither side is told. */
@@ -139,12 +161,12 @@ public final class Network implements AutoCloseable {
     void refuse(Host from, Host to, int port) {
         String rule = "to %s ipproto tcp dport %d prohibit".formatted(to.ip(), port);
         addRule(from, rule);
-        run(from, "ss --kill --tcp dst %s:%d || true".formatted(to.ip(), port));
+        run(from, "ss --kill --tcp dst %s || true".formatted(to.address(port)));
     }
 
     private void addRule(Host host, String rule) {
-        run(host, "ip rule add " + rule);
-        repairs.add(() -> run(host, "ip rule delete " + rule));
+        run(host, IP + "rule add " + rule);
+        repairs.add(() -> run(host, IP + "rule delete " + rule));
     }
 
     public void heal() {

@@ -204,9 +204,7 @@ public final class ThreeNodes implements AutoCloseable {
 
     /** The SDK takes several endpoints only in this form. */
     public String ipAddresses(int port) {
-        return hosts.values().stream()
-                .map(it -> it.ip() + ":" + port)
-                .collect(Collectors.joining(";"));
+        return hosts.values().stream().map(it -> it.address(port)).collect(Collectors.joining(";"));
     }
 
     public Credentials administrator() {
