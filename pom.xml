@@ -95,6 +95,7 @@
         <spring-boot.version>3.4.5</spring-boot.version>
         <rocketmq-spring.version>2.3.3</rocketmq-spring.version>
 
+        <lint.generated/>
         <errorprone.version>2.42.0</errorprone.version>
         <google-java-format.version>1.28.0</google-java-format.version>
 
@@ -638,11 +639,11 @@
                         <configuration>
                             <showWarnings>true</showWarnings>
                             <compilerArgs combine.children="append">
-                                <arg>-Xlint:all,-processing,-classfile${lint.extra}</arg>
+                                <arg>-Xlint:all,-processing,-classfile${lint.extra}${lint.generated}</arg>
                                 <arg>-Werror</arg>
                                 <arg>-XDcompilePolicy=simple</arg>
                                 <arg>--should-stop=ifError=FLOW</arg>
-                                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-.* -Xep:MissingOverride:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:FutureReturnValueIgnored:OFF -Xep:DefaultCharset:ERROR -Xep:EmptyCatch:OFF -Xep:ReferenceEquality:ERROR -Xep:NarrowCalculation:ERROR -Xep:IntLongMath:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:WaitNotInLoop:ERROR -Xep:JdkObsolete:OFF</arg>
+                                <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-.* -Xep:MissingOverride:ERROR -Xep:FallThrough:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:FutureReturnValueIgnored:OFF -Xep:DefaultCharset:ERROR -Xep:EmptyCatch:OFF -Xep:ReferenceEquality:ERROR -Xep:NarrowCalculation:ERROR -Xep:IntLongMath:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:WaitNotInLoop:ERROR -Xep:JdkObsolete:OFF</arg>
                             </compilerArgs>
                             <annotationProcessorPaths>
                                 <path>

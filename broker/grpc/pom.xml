@@ -18,6 +18,8 @@
     <properties>
         <!-- A second JVM would cost more than these tests. -->
         <test.forks>1</test.forks>
+        <!-- The code of protoc falls through. Error Prone still checks ours. -->
+        <lint.generated>,-fallthrough</lint.generated>
     </properties>
 
     <dependencies>
