@@ -223,7 +223,11 @@ class BucketTest {
         "301, PermanentRedirect, archiveRegion"
     })
     void saysWhatToCorrect(int status, String code, String advice) {
-        thenError(status, code);
+        for (int attempt = 0;
+                attempt < 3;
+                attempt++) { // the SDK renews an expired token, and tries again
+            thenError(status, code);
+        }
 
         IOException failure = assertThrows(IOException.class, () -> bucket.read("o", 0, 1));
 
