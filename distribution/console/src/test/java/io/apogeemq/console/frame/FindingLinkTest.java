@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,10 +62,14 @@ class FindingLinkTest {
             cluster.startBroker("broker-b");
             cluster.stopBroker("broker-b"); // before the console has seen it
             Http http = cluster.http();
-            Deadline.await(() -> http.text("/").contains("replica-set-gone"), () -> http.text("/"));
+            // A second request could find the diagnosis being renewed, because a broker has gone.
+            String overview =
+                    Awaitility.await()
+                            .atMost(Deadline.LONG)
+                            .until(() -> http.text("/"), it -> it.contains("replica-set-gone"));
 
             List<String> findings =
-                    LINKS.matcher(http.text("/")).results().map(it -> it.group(1)).toList();
+                    LINKS.matcher(overview).results().map(it -> it.group(1)).toList();
 
             var pages = new StringBuilder();
             for (String links : findings) {
@@ -74,7 +79,7 @@ class FindingLinkTest {
                         .filter(it -> !it.group(1).startsWith("#"))
                         .forEach(it -> pages.append(http.text(it.group(1))));
             }
-            assertTrue(pages.toString().contains("broker-b"));
+            assertTrue(pages.toString().contains("broker-b"), findings::toString);
         }
     }
 }
