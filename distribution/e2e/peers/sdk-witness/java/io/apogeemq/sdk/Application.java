@@ -104,7 +104,7 @@ final class Application {
 
     SimpleConsumer consumerOfDeadLetters() throws ClientException {
         String group = setting("group");
-        return consumer(group + "-dead", "%DLQ%" + group, FilterExpression.SUB_ALL, WAIT);
+        return consumer(group + "-early", "%DLQ%" + group, FilterExpression.SUB_ALL, WAIT);
     }
 
     SimpleConsumer consumer(String group, FilterExpression filter, Duration wait)
