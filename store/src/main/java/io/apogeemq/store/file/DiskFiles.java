@@ -38,7 +38,11 @@ final class DiskFiles implements StoreFiles {
 
     @Override
     public StoreFile openToRead(Path path) throws IOException {
-        return open(path, "r", AccessMode.READ);
+        try {
+            return open(path, "r", AccessMode.READ);
+        } catch (FileNotFoundException e) {
+            throw Files.notExists(path) ? new NoSuchFileException(path.toString()) : e;
+        }
     }
 
     @Override

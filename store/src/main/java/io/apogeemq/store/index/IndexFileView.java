@@ -94,17 +94,23 @@ public final class IndexFileView implements AutoCloseable {
             if (size.isEmpty() || header.nextEntry() > size.get().entries()) {
                 return Optional.empty();
             }
-            ByteBuffer first = ByteBuffer.allocate(IndexSize.ENTRY_BYTES);
-            file.read(first, size.get().entryAt(0));
+            Optional<IndexMark> mark = markOf(file, size.get());
             isTaken = true;
-            return Optional.of(
-                    new IndexFileView(
-                            path, file, size.get(), header, IndexMark.read(first.clear())));
+            return Optional.of(new IndexFileView(path, file, size.get(), header, mark));
         } finally {
             if (!isTaken) {
                 file.close();
             }
         }
+    }
+
+    /** Before our first mark is written, the note of {@link IndexChains} shows that the file is not RocketMQ's. */
+    private static Optional<IndexMark> markOf(StoreFile file, IndexSize size) throws IOException {
+        ByteBuffer entries = ByteBuffer.allocate(2 * IndexSize.ENTRY_BYTES);
+        file.read(entries, size.entryAt(0));
+        boolean hasNote = entries.clear().getInt(IndexSize.ENTRY_BYTES + IndexFile.OLDER) < 0;
+        return IndexMark.read(entries)
+                .or(() -> hasNote ? Optional.of(new IndexMark(false, 1, 0)) : Optional.empty());
     }
 
     public Path path() {
@@ -119,7 +125,9 @@ public final class IndexFileView implements AutoCloseable {
 
     /** Every record below this offset is in this file or an older one, according to the file. */
     public long completeBelow() {
-        long byEntries = header.nextEntry() == 1 ? 0 : header.endPhysicalOffset();
+        // A checkpoint writes the header first, so it may describe entries that the mark lacks.
+        boolean isHeaderValid = header.nextEntry() > 1 && header.nextEntry() == nextEntry();
+        long byEntries = isHeaderValid ? header.endPhysicalOffset() : 0;
         return mark.map(m -> Math.max(m.completeBelow(), byEntries)).orElse(byEntries);
     }
 

@@ -31,6 +31,7 @@ final class IndexCheck implements DerivedCheck {
     private final ReadMeter meter;
     private final ArrayDeque<Path> left = new ArrayDeque<>(); // files not gone over yet
     private final ArrayDeque<Path> chains = new ArrayDeque<>(); // files whose chains are left
+    private final List<Path> paths;
     private final long completeBelow;
     private boolean isDamaged;
 
@@ -62,7 +63,7 @@ final class IndexCheck implements DerivedCheck {
         this.source = source;
         this.findings = findings;
         this.meter = meter;
-        List<Path> paths = IndexFileView.paths(files, directory);
+        this.paths = IndexFileView.paths(files, directory);
         long complete = 0;
         for (Path path : paths) {
             Optional<IndexFileView> found = open(path);
@@ -93,10 +94,16 @@ final class IndexCheck implements DerivedCheck {
     }
 
     private void damaged(Path path, String detail) {
-        if (!isDamaged) {
-            isDamaged = true;
-            findings.add(Finding.ofFile(FindingKind.INDEX_DAMAGED, path, detail));
+        damaged(Finding.ofFile(FindingKind.INDEX_DAMAGED, path, detail));
+    }
+
+    private void damaged(Finding finding) {
+        // An open store rebuilds a file with all newer ones, under new names.
+        // Retention spares the newest, so only a rebuild makes that one vanish.
+        if (!isDamaged && files.exists(paths.get(paths.size() - 1))) {
+            findings.add(finding);
         }
+        isDamaged = true;
     }
 
     // ---- comparison with the log
@@ -225,8 +232,7 @@ final class IndexCheck implements DerivedCheck {
                         1,
                         (wanted.length - matched) + " of " + wanted.length + " keys are not in");
         if (!isBehind) {
-            isDamaged = true;
-            findings.add(lacking);
+            damaged(lacking);
         } else if (source.limit() == Long.MAX_VALUE) { // else the entries are on their way
             firstBehind = firstBehind == null ? lacking : firstBehind;
             recordsBehind++;

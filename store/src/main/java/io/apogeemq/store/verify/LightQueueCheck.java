@@ -48,14 +48,18 @@ final class LightQueueCheck implements DerivedCheck {
         this.source = source;
         this.findings = findings;
         this.meter = meter;
+        // An open store writes a missing checkpoint by itself, and may be about to write its first.
+        boolean needsCheckpoint =
+                source.limit() == Long.MAX_VALUE
+                        ? files.exists(layout.lightQueuesDir())
+                        : files.exists(layout.lightCheckpointFile());
         Optional<LightCheckpoint> found = checkpoint();
         if (found.isPresent()) {
             completeBelow = found.get().completeBelow();
             walk =
                     new EntryWalk(
                             files, layout.lightQueuesDir(), found.get().start(), found.get().end());
-        } else if (files.exists(layout.lightQueuesDir())
-                && source.queuesMayEndBelow() == Long.MAX_VALUE) {
+        } else if (needsCheckpoint && source.queuesMayEndBelow() == Long.MAX_VALUE) {
             report("their checkpoint is missing or damaged");
         }
     }

@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.store.commitlog.CommitLog;
 import io.apogeemq.store.commitlog.LogFile;
+import io.apogeemq.store.file.ForwardingFiles;
 import io.apogeemq.store.file.MappedFile;
+import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.index.IndexConfig;
@@ -48,10 +50,21 @@ public record OpenStore(
         requireNonNull(dispatched, "dispatched");
     }
 
+    /** Opening a file for writing would create it again, if it is deleted at that moment. */
+    StoreFiles filesToRead() {
+        return new ForwardingFiles(files) {
+            @Override
+            public StoreFile open(Path path) throws IOException {
+                return openToRead(path);
+            }
+        };
+    }
+
     /** A view of the current content, from the start of a log file on. */
     VerifySource now(long from) throws IOException {
         long limit = dispatched.getAsLong();
-        return new Moment(this, from <= limit ? from : 0, limit, TopicSettings.read(files, layout));
+        return new Moment(
+                this, from <= limit ? from : 0, limit, TopicSettings.read(filesToRead(), layout));
     }
 
     /** The store up to the last dispatched record at one moment. */

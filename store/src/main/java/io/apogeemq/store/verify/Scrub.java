@@ -166,7 +166,12 @@ public final class Scrub implements AutoCloseable {
             leftOutBytes = Math.max(0, written - limit);
             verifier =
                     StoreVerifier.of(
-                            source, store.files(), store.layout(), delayLevels, findings, meter);
+                            source,
+                            store.filesToRead(),
+                            store.layout(),
+                            delayLevels,
+                            findings,
+                            meter);
             publish(true, false, "");
         } catch (IOException e) {
             failed(e);

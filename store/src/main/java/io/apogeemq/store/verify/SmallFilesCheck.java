@@ -7,6 +7,7 @@ import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -120,6 +121,8 @@ final class SmallFilesCheck {
         Optional<byte[]> content;
         try {
             content = files.read(file);
+        } catch (NoSuchFileException renamedMeanwhile) {
+            return MISSING;
         } catch (IOException e) {
             return "read error: " + e.getMessage();
         }

@@ -11,19 +11,28 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.Live;
+import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.concurrent.Loops;
+import io.apogeemq.store.ForwardingFile;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.SampleStore;
 import io.apogeemq.store.StoreConfig;
+import io.apogeemq.store.checkpoint.StoreCheckpoint;
+import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.file.ForwardingFiles;
+import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
+import io.apogeemq.store.index.IndexConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -175,17 +184,145 @@ class ScrubTest {
         }
     }
 
-    /** A table's file has another name for a moment while it is replaced. */
+    /** A checkpoint writes an index file's links, header and mark one after the other. */
     @Test
-    void raisesNoAlarmForAFileThatIsReplacedMeanwhile() throws Exception {
+    void raisesNoAlarmInTheMiddleOfACheckpoint() {
+        var opened = new AtomicReference<MessageStore>();
+        var statuses = new CopyOnWriteArrayList<ScrubStatus>();
+        Action verify =
+                () ->
+                        Optional.ofNullable(opened.get())
+                                .map(ScrubTest::verify)
+                                .ifPresent(statuses::add);
+        StoreFiles files = afterEachIndexFlush(verify);
+        try (MessageStore store = openWithCheckpoints(files, new IndexConfig(true, 1000, 5000))) {
+            opened.set(store);
+            appendAndCheckpoint(store, 10);
+            appendAndCheckpoint(store, 10);
+            appendAndCheckpoint(store, 200); // only these are worth linking
+            opened.set(null);
+        }
+
+        assertTrue(statuses.size() >= 6, statuses::toString);
+        assertEquals(List.of(), statuses.stream().flatMap(s -> s.findings().stream()).toList());
+    }
+
+    /** A failed flush makes the index replace a file by one with another name. */
+    @Test
+    void raisesNoAlarmForAnIndexThatIsRebuiltMeanwhile() throws IOException {
+        var failsOnce = new AtomicBoolean();
+        var beforeReadingTheLog = new AtomicReference<Runnable>();
+        StoreFiles failing =
+                afterEachIndexFlush(
+                        () -> {
+                            if (failsOnce.getAndSet(false)) {
+                                throw new IOException("Input/output error");
+                            }
+                        });
+        StoreFiles files =
+                new ForwardingFiles(failing) {
+                    @Override
+                    public StoreFile openToRead(Path path) throws IOException {
+                        if (path.startsWith(directory.resolve("commitlog"))) {
+                            Optional.ofNullable(beforeReadingTheLog.getAndSet(null))
+                                    .ifPresent(Runnable::run);
+                        }
+                        return super.openToRead(path);
+                    }
+                };
+        try (MessageStore store = openWithCheckpoints(files, new IndexConfig(true, 50, 40))) {
+            appendAndCheckpoint(store, 50);
+            List<Path> before = files.listFiles(directory.resolve("index"));
+            Path newest = before.get(before.size() - 1);
+            beforeReadingTheLog.set(
+                    () -> {
+                        failsOnce.set(true);
+                        appendAndCheckpoint(store, 1);
+                        Awaitility.await().until(() -> !files.exists(newest));
+                    });
+
+            ScrubStatus status = verify(store);
+
+            assertFalse(files.exists(newest));
+            assertTrue(status.isComplete(), status.problem());
+            assertEquals(List.of(), status.findings());
+        }
+    }
+
+    /** The folder of the first light queue is made before its checkpoint. */
+    @Test
+    void raisesNoAlarmForLightQueuesThatAreAboutToBegin() throws IOException {
+        try (MessageStore store = open(config(directory))) {
+            fill(store, 10);
+            Files.createDirectories(
+                    new StoreLayout(directory, directory.resolve("commitlog")).lightQueuesDir());
+
+            assertEquals(List.of(), verify(store).findings());
+        }
+    }
+
+    private interface Action {
+        void run() throws IOException;
+    }
+
+    private MessageStore openWithCheckpoints(StoreFiles files, IndexConfig index) {
+        var config =
+                config(directory).toBuilder()
+                        .checkpointInterval(Duration.ofMillis(20))
+                        .index(index);
+        return MessageStore.open(
+                        config.build(), ArrivalListener.NONE, Clock.SYSTEM, files, Loops.threads())
+                .start();
+    }
+
+    /** Each message has two entries in one chain. */
+    private void appendAndCheckpoint(MessageStore store, int messages) {
+        for (int i = 0; i < messages; i++) {
+            store.append(message("t0", 0, 0, "body", "KEYS\u0001same same"));
+        }
+        Awaitility.await().until(() -> checkpointed() == store.offsets().max());
+    }
+
+    private StoreFiles afterEachIndexFlush(Action action) {
+        return new ForwardingFiles(StoreFiles.onDisk()) {
+            @Override
+            public StoreFile create(Path path) throws IOException {
+                return new ForwardingFile(super.create(path)) {
+                    @Override
+                    public void force() throws IOException {
+                        super.force();
+                        if (path.startsWith(directory.resolve("index"))) {
+                            action.run();
+                        }
+                    }
+                };
+            }
+        };
+    }
+
+    private long checkpointed() throws IOException {
+        return StoreCheckpoint.read(StoreFiles.onDisk(), directory.resolve("checkpoint"))
+                .found()
+                .queuesOffset();
+    }
+
+    /** A table's file has another name for a moment while it is replaced. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void raisesNoAlarmForAFileThatIsReplacedMeanwhile(boolean seemsToExist) throws Exception {
         Path table =
                 Files.writeString(
                         Files.createDirectory(directory.resolve("config")).resolve("a.json"), "{}");
         var replacing =
                 new ForwardingFiles(StoreFiles.onDisk()) {
                     @Override
-                    public Optional<byte[]> read(Path path) throws IOException {
-                        return path.equals(table) ? Optional.empty() : super.read(path);
+                    public boolean exists(Path path) {
+                        return seemsToExist && path.equals(table);
+                    }
+
+                    @Override
+                    public StoreFile open(Path path) throws IOException {
+                        return openToRead(path.resolveSibling("gone"));
                     }
                 };
         var findings = new Findings(1, any -> {});
