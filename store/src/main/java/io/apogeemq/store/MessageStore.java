@@ -451,6 +451,7 @@ public final class MessageStore
                 parts.layout,
                 config,
                 parts.clock,
+                parts.wheelFile,
                 parts.pipeline.flushed.value(),
                 Math.max(now(), highestStoreTimestamp()),
                 maxOffset(topic, 0),
@@ -460,7 +461,11 @@ public final class MessageStore
     /** The progress of the timers while they are not open. */
     public ClosedTimers closedTimers() {
         return new ClosedTimers(
-                parts.files, parts.layout, parts.clock, parts.queueReads::queueOffsetAt);
+                parts.files,
+                parts.layout,
+                parts.clock,
+                parts.wheelFile,
+                parts.queueReads::queueOffsetAt);
     }
 
     @Override

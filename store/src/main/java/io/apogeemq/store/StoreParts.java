@@ -36,6 +36,7 @@ import io.apogeemq.store.retention.LogHolds;
 import io.apogeemq.store.retention.ReservedFiles;
 import io.apogeemq.store.retention.RetentionTask;
 import io.apogeemq.store.retention.TopicRetention;
+import io.apogeemq.store.timer.WheelFile;
 import io.apogeemq.store.verify.OpenStore;
 import io.apogeemq.store.verify.Scrub;
 import java.io.Closeable;
@@ -80,6 +81,7 @@ final class StoreParts {
     final Losses losses;
     final Optional<MessageQuery> query;
     final Supplier<LogReplay> replays;
+    final WheelFile wheelFile;
 
     private final Closeable lock;
     private final long newestAtOpen; // store time
@@ -160,6 +162,7 @@ final class StoreParts {
         this.gate = gate;
         this.files = files;
         this.layout = new StoreLayout(config.rootDir(), config.commitLogDir());
+        this.wheelFile = new WheelFile(files, layout);
         this.clock = clock;
         this.lock = lock;
         this.opened = opened;

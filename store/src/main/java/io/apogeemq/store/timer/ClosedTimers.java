@@ -19,14 +19,20 @@ public final class ClosedTimers {
     private final LongUnaryOperator queueOffsetAt;
     private final AtomicFile checkFile;
     private final Clock clock;
+    private final WheelFile wheelFile;
 
     public ClosedTimers(
-            StoreFiles files, StoreLayout layout, Clock clock, LongUnaryOperator queueOffsetAt) {
+            StoreFiles files,
+            StoreLayout layout,
+            Clock clock,
+            WheelFile wheelFile,
+            LongUnaryOperator queueOffsetAt) {
         this.files = files;
         this.layout = layout;
         this.queueOffsetAt = queueOffsetAt;
         this.checkFile = new AtomicFile(files, layout.timerCheckFile());
         this.clock = clock;
+        this.wheelFile = wheelFile;
     }
 
     /** The saved progress in the format of RocketMQ's slaves; empty if there was never a timer. */
@@ -51,7 +57,8 @@ public final class ClosedTimers {
             markDelivered(master, logEnd);
             new TimerFiles(files, layout).dropWheel();
         }
-        return TimerStore.openToFollow(files, layout, config, clock, logEnd, queueOffsetAt);
+        return TimerStore.openToFollow(
+                files, layout, config, clock, wheelFile, logEnd, queueOffsetAt);
     }
 
     private boolean hasWheel(long logEnd) {

@@ -7,7 +7,6 @@ import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +54,7 @@ public final class TimerStore implements AutoCloseable {
     private static final long SEARCHED_LOG_BETWEEN_FLUSHES = 64 << 10;
 
     private final StoreFiles files;
-    private final Path wheelPath;
+    private final WheelFile wheelFile;
     private final AtomicFile checkFile;
     private final TimerLog log;
     private final TimerWheel wheel;
@@ -89,10 +88,15 @@ public final class TimerStore implements AutoCloseable {
             List<TimerWheel.Page> pages,
             boolean isWholeWheel) {}
 
-    private TimerStore(StoreFiles files, StoreLayout layout, TimerConfig config, Clock clock) {
+    private TimerStore(
+            StoreFiles files,
+            StoreLayout layout,
+            TimerConfig config,
+            Clock clock,
+            WheelFile wheelFile) {
         this.files = files;
         this.clock = clock;
-        this.wheelPath = layout.timerWheelFile();
+        this.wheelFile = wheelFile;
         this.checkFile = new AtomicFile(files, layout.timerCheckFile());
         this.log = new TimerLog(files, layout.timerLogDir(), config.logFileBytes());
         this.wheel = new TimerWheel(config.slots());
@@ -115,12 +119,13 @@ public final class TimerStore implements AutoCloseable {
             StoreLayout layout,
             TimerConfig config,
             Clock clock,
+            WheelFile wheelFile,
             long logEnd,
             long newestCopyMillis,
             long queueEnd,
             LongUnaryOperator queueOffsetAt)
             throws IOException {
-        TimerStore store = new TimerStore(files, layout, config, clock);
+        TimerStore store = new TimerStore(files, layout, config, clock, wheelFile);
         store.second = clock.millis() / 1000;
         store.unsettledUntil = Math.max(store.second, newestCopyMillis / 1000);
         store.writtenBelow = queueEnd;
@@ -133,10 +138,12 @@ public final class TimerStore implements AutoCloseable {
             StoreLayout layout,
             TimerConfig config,
             Clock clock,
+            WheelFile wheelFile,
             long logEnd,
             LongUnaryOperator queueOffsetAt)
             throws IOException {
-        return new TimerStore(files, layout, config, clock).loaded(logEnd, queueOffsetAt);
+        return new TimerStore(files, layout, config, clock, wheelFile)
+                .loaded(logEnd, queueOffsetAt);
     }
 
     private TimerStore loaded(long logEnd, LongUnaryOperator queueOffsetAt) throws IOException {
@@ -153,7 +160,7 @@ public final class TimerStore implements AutoCloseable {
         log.open();
         hasFiles =
                 log.end() > 0
-                        || files.exists(wheelPath)
+                        || wheelFile.exists()
                         || files.exists(checkFile.path())
                         || files.exists(checkFile.backupPath());
         if (!hasFiles) {
@@ -189,13 +196,8 @@ public final class TimerStore implements AutoCloseable {
                 log.firstPosition() <= check.oldestUnit()
                         && log.isWhole()
                         && check.logEnd() <= log.end();
-        if (!hasUnits || !files.exists(wheelPath)) {
+        if (!hasUnits || !wheelFile.exists() || !wheelFile.load(wheel, check.wheelChecksum())) {
             return false;
-        }
-        try (StoreFile file = files.open(wheelPath)) {
-            if (!wheel.load(file, check.wheelChecksum())) {
-                return false;
-            }
         }
         log.truncate(check.logEnd());
         return true;
@@ -421,7 +423,7 @@ public final class TimerStore implements AutoCloseable {
         long at = newest;
         for (int i = count - 1; i >= into.loaded(); i--) {
             if (!log.read(at, unit) || unit.dueSecond() != ofSecond) {
-                files.delete(wheelPath); // so that opening reads the timer log
+                wheelFile.delete(); // so that opening reads the timer log
                 throw new IOException("timer log is damaged at position " + at);
             }
             into.set(i, unit);
@@ -569,26 +571,12 @@ public final class TimerStore implements AutoCloseable {
             force(file);
         }
         if (next.isWholeWheel() || !next.pages().isEmpty()) {
-            writeWheel(next);
+            wheelFile.write(wheel, next.pages(), next.isWholeWheel(), this::force);
         }
         byte[] content = next.check().toBytes(clock.millis());
         checkFile.replace(content);
         if (next.isWholeWheel()) {
             checkFile.replace(content); // the previous version does not fit the timer log
-        }
-    }
-
-    private void writeWheel(Flush next) throws IOException {
-        try (StoreFile file = files.create(wheelPath)) {
-            if (next.isWholeWheel()) {
-                file.setLength(0);
-                file.setLength(wheel.fileBytes());
-            }
-            TimerWheel.write(next.pages(), file);
-            force(file);
-        }
-        if (next.isWholeWheel()) {
-            files.forceDirectory(wheelPath.getParent());
         }
     }
 

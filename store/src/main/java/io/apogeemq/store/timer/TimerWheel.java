@@ -1,7 +1,5 @@
 package io.apogeemq.store.timer;
 
-import io.apogeemq.store.file.StoreFile;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -32,8 +30,7 @@ final class TimerWheel {
     static final long NONE = -1;
 
     private static final int SLOT_BYTES = 32;
-    private static final int PAGE_BYTES = SLOTS_PER_PAGE * SLOT_BYTES;
-    private static final int PAGES_PER_READ = 64;
+    static final int PAGE_BYTES = SLOTS_PER_PAGE * SLOT_BYTES;
     private static final int FIRST = 8;
     private static final int LAST = 16;
     private static final int COUNT = 24;
@@ -50,13 +47,21 @@ final class TimerWheel {
     private int checksum; // all of them combined
 
     /** The content of one page at some moment. */
-    record Page(int number, ByteBuffer content) {}
+    record Page(int number, ByteBuffer content) {
+        boolean isEmpty() {
+            return TimerWheel.isEmpty(content);
+        }
+    }
 
     TimerWheel(int slots) {
         this.slots = slots;
         this.pages = new ByteBuffer[slots / SLOTS_PER_PAGE];
         this.checksums = new int[pages.length];
         this.firstUnits = new long[pages.length];
+    }
+
+    int pageCount() {
+        return pages.length;
     }
 
     long fileBytes() {
@@ -201,36 +206,14 @@ final class TimerWheel {
 
     // ---- the file
 
-    /**
-     * Loads the file.
-     *
-     * @return false if it does not have this checksum; the wheel is empty then
-     */
-    boolean load(StoreFile file, int expected) throws IOException {
-        if (file.length() != fileBytes()) {
-            return false;
-        }
-        ByteBuffer part = ByteBuffer.allocateDirect(PAGES_PER_READ * PAGE_BYTES);
-        for (int first = 0; first < pages.length; first += PAGES_PER_READ) {
-            part.clear();
-            int bytes = file.read(part, (long) first * PAGE_BYTES);
-            for (int at = 0; at < bytes; at += PAGE_BYTES) {
-                ByteBuffer content = part.slice(at, PAGE_BYTES);
-                if (!isEmpty(content)) {
-                    int number = first + at / PAGE_BYTES;
-                    pages[number] = copyOf(content);
-                    present.set(number);
-                    stale.set(number);
-                    size += unitsIn(content);
-                    setChecksum(number, checksumOf(number, content));
-                }
-            }
-        }
-        if (checksum != expected) {
-            clear();
-            return false;
-        }
-        return true;
+    /** Takes a copy of a page that the file has. */
+    void restore(Page page) {
+        int number = page.number();
+        pages[number] = copyOf(page.content());
+        present.set(number);
+        stale.set(number);
+        size += unitsIn(page.content());
+        setChecksum(number, checksumOf(number, page.content()));
     }
 
     /** Forgets everything, as if the file were empty. */
@@ -268,12 +251,6 @@ final class TimerWheel {
     /** Checksum of the file, once all changes taken so far are written. */
     int checksum() {
         return checksum;
-    }
-
-    static void write(List<Page> pages, StoreFile file) throws IOException {
-        for (Page page : pages) {
-            file.write(page.content().duplicate(), (long) page.number() * PAGE_BYTES);
-        }
     }
 
     private void setChecksum(int number, int value) {

@@ -9,6 +9,7 @@ import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.timer.DueTimers;
 import io.apogeemq.store.timer.TimerConfig;
 import io.apogeemq.store.timer.TimerStore;
+import io.apogeemq.store.timer.WheelFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -78,6 +79,7 @@ class TimerStoreModelTest {
         private final ManualClock clock = new ManualClock();
         private final List<Entry> log = new ArrayList<>();
         private SimulatedDisk disk;
+        private WheelFile wheelFile; // lives as long as the process
         private TimerStore timers;
         private long logFlushed;
         private long copiesKnownFrom;
@@ -87,9 +89,14 @@ class TimerStoreModelTest {
         Play(long seed, boolean withDamage) throws IOException {
             this.random = new SplittableRandom(seed);
             this.withDamage = withDamage;
-            this.disk = new SimulatedDisk(seed);
+            startOn(new SimulatedDisk(seed));
             disk.createDirectories(LAYOUT.rootDir());
             open();
+        }
+
+        private void startOn(SimulatedDisk found) {
+            disk = found;
+            wheelFile = new WheelFile(found, LAYOUT);
         }
 
         long run() throws IOException {
@@ -245,7 +252,7 @@ class TimerStoreModelTest {
             disk.cutPower();
             SimulatedDisk left = disk.afterPowerCut(random.nextLong());
             disk.giveBack();
-            disk = left;
+            startOn(left);
             long logEnd =
                     logFlushed
                             + (random.nextBoolean()
@@ -270,10 +277,11 @@ class TimerStoreModelTest {
         private void kill() throws IOException {
             SimulatedDisk left = disk.afterKill(random.nextLong());
             disk.giveBack();
-            disk = left;
+            startOn(left);
             reopen();
         }
 
+        /** Ends the role, but not the process. */
         private void stop() throws IOException {
             logFlushed = logEnd();
             timers.finish(logFlushed);
@@ -297,7 +305,7 @@ class TimerStoreModelTest {
                 } catch (PowerCut again) {
                     SimulatedDisk left = disk.afterPowerCut(random.nextLong());
                     disk.giveBack();
-                    disk = left;
+                    startOn(left);
                 }
             }
         }
@@ -331,6 +339,7 @@ class TimerStoreModelTest {
                             LAYOUT,
                             CONFIG,
                             clock,
+                            wheelFile,
                             logEnd(),
                             newestMillis,
                             queueEnd(),

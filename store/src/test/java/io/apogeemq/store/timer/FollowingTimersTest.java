@@ -2,6 +2,7 @@ package io.apogeemq.store.timer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.concurrent.ManualClock;
 import io.apogeemq.store.crash.DiskMeter.Work;
@@ -19,7 +20,9 @@ class FollowingTimersTest {
     private final StoreLayout layout = new StoreLayout(Path.of("/store"), Path.of("/store/log"));
     private final ManualClock clock = new ManualClock();
     private final long now = clock.millis() / 1000;
-    private final ClosedTimers closed = new ClosedTimers(disk, layout, clock, at -> at / 100);
+    private WheelFile wheelFile = new WheelFile(disk, layout);
+    private final ClosedTimers closed =
+            new ClosedTimers(disk, layout, clock, wheelFile, at -> at / 100);
 
     @Test
     void aFormerMasterKeepsATimerThatItsSuccessorHasNotTakenIn() throws IOException {
@@ -49,6 +52,30 @@ class FollowingTimersTest {
         try (TimerStore timers = asMaster(300)) {
             assertEquals(1, timers.size());
             assertEquals(2, timers.queueOffset());
+        }
+    }
+
+    /** The wheel has 37 MiB, and sends wait for a promotion. */
+    @Test
+    void aPromotionReadsOnlyThePagesThatHaveTimers() throws IOException {
+        try (TimerStore timers = asMaster(TimerConfig.DEFAULT, 300)) {
+            add(timers, 0, now + 60);
+            timers.finish(300);
+        }
+        wheelFile = new WheelFile(disk, layout); // a restart
+        try (TimerStore timers = asMaster(TimerConfig.DEFAULT, 300)) {
+            add(timers, 1, now + 20 * 3600);
+            add(timers, 2, now + 47 * 3600);
+            timers.deliveredBefore(now + 120, 300);
+            timers.finish(300);
+        }
+
+        disk.meter().start();
+        try (TimerStore timers = asMaster(TimerConfig.DEFAULT, 300)) {
+            assertEquals(2, timers.size());
+            assertEquals(0, disk.meter().count(Work.BYTES_WRITTEN, it -> true), "it has rebuilt");
+            long read = disk.meter().count(Work.BYTES_READ, "timerwheel");
+            assertTrue(read <= 512 << 10, read + " bytes");
         }
     }
 
@@ -112,7 +139,12 @@ class FollowingTimersTest {
     }
 
     private TimerStore asMaster(long logEnd) throws IOException {
-        return TimerStore.open(disk, layout, CONFIG, clock, logEnd, 0, 2, at -> at / 100);
+        return asMaster(CONFIG, logEnd);
+    }
+
+    private TimerStore asMaster(TimerConfig config, long logEnd) throws IOException {
+        return TimerStore.open(
+                disk, layout, config, clock, wheelFile, logEnd, 0, 2, at -> at / 100);
     }
 
     private static void add(TimerStore timers, long number, long second) throws IOException {

@@ -84,7 +84,12 @@ class TimerStoreCostTest {
             timers.finish(logEnd);
         }
         Delivered delivered = new Delivered(0, clock.millis() / 1000, logEnd);
-        new ClosedTimers(StoreFiles.onDisk(), layout(), clock, at -> -1)
+        new ClosedTimers(
+                        StoreFiles.onDisk(),
+                        layout(),
+                        clock,
+                        new WheelFile(StoreFiles.onDisk(), layout()),
+                        at -> -1)
                 .markDelivered(delivered, logEnd);
         StoreFiles files =
                 new ForwardingFiles(StoreFiles.onDisk()) {
@@ -116,6 +121,7 @@ class TimerStoreCostTest {
                 layout(),
                 TimerConfig.DEFAULT,
                 clock,
+                new WheelFile(files, layout()),
                 logEnd,
                 clock.millis(),
                 TIMERS,
