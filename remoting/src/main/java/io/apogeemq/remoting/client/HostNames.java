@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -17,6 +20,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class HostNames {
     public static final HostNames OF_PROCESS =
             new HostNames(InetAddress::getAllByName, HostNames::inBackground);
+
+    /** A new role asks a dozen times, and on a busy machine each start of a thread would delay it. */
+    private static final Executor THREADS =
+            new ThreadPoolExecutor(
+                    0,
+                    Integer.MAX_VALUE,
+                    1,
+                    TimeUnit.SECONDS,
+                    new SynchronousQueue<>(),
+                    HostNames::newThread);
 
     interface Dns {
         InetAddress[] ask(String host) throws UnknownHostException;
@@ -76,8 +89,12 @@ public final class HostNames {
     }
 
     static void inBackground(Runnable lookUp) {
-        Thread thread = new Thread(lookUp, "resolve");
+        THREADS.execute(lookUp);
+    }
+
+    private static Thread newThread(Runnable work) {
+        Thread thread = new Thread(work, "resolve");
         thread.setDaemon(true);
-        thread.start();
+        return thread;
     }
 }
