@@ -17,6 +17,7 @@ import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.transport.RemotingException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -107,6 +108,8 @@ public final class RaftNode implements Consensus {
                         contact, cause -> fail("its log can't be written: " + cause), beforeFlush);
         try {
             Path data = dataOf(config);
+            requireAccess(config.directory());
+            requireAccess(data);
             Divergence.setAside(config, data);
             this.identity = new GroupIdentity(config, data);
             this.newcomer =
@@ -223,6 +226,15 @@ public final class RaftNode implements Consensus {
         return Files.exists(dataOf(config))
                 && !Files.exists(Newcomer.marker(config.directory()))
                 && !Divergence.isGivenUp(config, dataOf(config));
+    }
+
+    /** Ratis takes a folder that it may not use for one that does not exist. */
+    private static void requireAccess(Path folder) throws IOException {
+        if (Files.exists(folder)) {
+            folder.getFileSystem()
+                    .provider()
+                    .checkAccess(folder, AccessMode.READ, AccessMode.WRITE);
+        }
     }
 
     private static UUID idOf(RaftConfig config) {

@@ -3,15 +3,22 @@ package io.apogeemq.namesrv.controller.raft;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.Live;
+import io.apogeemq.common.error.MqException;
 import io.apogeemq.namesrv.controller.model.ApplyBrokerId;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.transport.EventLoops;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -23,6 +30,8 @@ import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 @Live
 class RaftNodeTest extends RaftGroupFixture {
@@ -54,6 +63,24 @@ class RaftNodeTest extends RaftGroupFixture {
                 assertEquals(before, waitsOfThisThread());
                 assertEquals(List.of(false, true, peers), answers);
             }
+        }
+    }
+
+    /** Ratis would only say NON_EXISTENT. Not even root may write to that folder. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aMemberNamesTheFolderOfAnotherUser() throws IOException {
+        choosePorts(1);
+        Path denied =
+                Files.createSymbolicLink(folder.resolve("denied"), Path.of("/proc/sys/kernel"));
+        var config = new RaftConfig("test", "n0", peers, denied, RaftConfig.Start.LISTED);
+        try (var loops = new EventLoops("io", 1, EventLoops.Transport.NIO);
+                Caller client = Machine.of(loops).client()) {
+            var refusal = assertThrows(MqException.class, () -> new RaftNode(config, client));
+
+            assertEquals(
+                    denied.toString(),
+                    assertInstanceOf(AccessDeniedException.class, refusal.getCause()).getFile());
         }
     }
 
