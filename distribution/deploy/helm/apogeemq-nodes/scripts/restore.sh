@@ -60,6 +60,9 @@ if grep '^warning: ' "$log" | grep -qvE 'raise fileReservedTime|was damaged on t
 fi
 if [ -n "$OLD_CLAIMS" ]; then
     echo "Nothing was restored, because the nodes' claims may have data. To keep it, install without restore.enabled."
+    if grep -q 'was damaged on the broker' "$log"; then
+        echo "The claims may have the last whole copies of the damaged messages."
+    fi
     echo "To give it up for these backups, run: kubectl delete -n $NAMESPACE job/$RELEASE-restore pvc/$OLD_CLAIMS"
     exit 1
 fi

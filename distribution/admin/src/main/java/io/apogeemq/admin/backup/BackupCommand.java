@@ -20,6 +20,7 @@ import io.apogeemq.node.NodeFiles;
 import io.apogeemq.node.Plan;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -98,7 +99,7 @@ public final class BackupCommand {
                         BackupRun.CHUNK_BYTES,
                         arguments.has("makeRoom")
                                 ? new BackupRoom(
-                                        parent, parent.toFile()::getUsableSpace, call::warn)
+                                        parent, StoreFiles.onDisk()::usableBytes, call::warn)
                                 : BackupRun.Room.AS_IT_IS);
         Map<String, Taken> taken = new TreeMap<>();
         Map<String, String> failures = new TreeMap<>();

@@ -6,11 +6,14 @@ import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.backup.BackupTables;
 import io.apogeemq.store.commitlog.LogFile;
+import io.apogeemq.store.commitlog.LogWalk;
+import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.file.StoreFile;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreInUse;
 import io.apogeemq.store.repair.FileCopy;
 import io.apogeemq.store.repair.LogCopy;
+import io.apogeemq.store.verify.ReadOnlyFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -146,7 +149,7 @@ public final class BackupFolder {
         for (int number : numbers().descendingSet()) {
             List<LogFile> pieces =
                     intactManifest(number).map(Manifest::chunks).orElse(List.of()).stream()
-                            .map(chunk -> new LogFile(file(chunk), chunk.from(), chunk.bytes()))
+                            .map(this::asLog)
                             .toList();
             logs.add(new FileCopy("backup " + number, files, pieces));
         }
@@ -192,6 +195,29 @@ public final class BackupFolder {
         } catch (DamagedBackup e) {
             return Optional.of(e.getMessage());
         }
+    }
+
+    /** A broker also sends damaged records, so a chunk with the right checksum may have some. */
+    boolean hasWholeRecords(Chunk chunk) throws IOException {
+        var range = new LogWalk.Range(chunk.from(), chunk.to(), false, Integer.MAX_VALUE);
+        try (var walk =
+                new LogWalk(
+                        new ReadOnlyFiles(),
+                        List.of(asLog(chunk)),
+                        range,
+                        new RecordScanner(),
+                        stale -> false,
+                        bytes -> {})) {
+            LogWalk.Step step = walk.next();
+            while (step == LogWalk.Step.RECORD) {
+                step = walk.next();
+            }
+            return step == LogWalk.Step.END;
+        }
+    }
+
+    private LogFile asLog(Chunk chunk) {
+        return new LogFile(file(chunk), chunk.from(), chunk.bytes());
     }
 
     private void requireLength(Chunk chunk) throws IOException {

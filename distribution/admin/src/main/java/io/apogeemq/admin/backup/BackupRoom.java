@@ -1,8 +1,10 @@
 package io.apogeemq.admin.backup;
 
 import io.apogeemq.admin.CommandFailed;
+import io.apogeemq.store.file.StoreFiles;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,20 +16,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
- * Frees the disk that the backups of all replica sets share. It deletes what unfinished runs have left, and then the oldest backups.
+ * Frees the disk that the backups of a cluster's replica sets share. It deletes what unfinished runs have left, and then the oldest backups.
  * It never deletes a set's newest backup that reads without damage. If the rest would not be enough, it deletes no backup.
  *
  * <p>Threads: confined to one.
  *
  * @param parent has a folder for each set
- * @param usableBytes of its disk
  */
-record BackupRoom(Path parent, LongSupplier usableBytes, Consumer<String> warnings)
-        implements BackupRun.Room {
+record BackupRoom(Path parent, Disks disks, Consumer<String> warnings) implements BackupRun.Room {
+
+    interface Disks {
+        long usableBytes(Path path) throws IOException;
+    }
 
     /** One set's backups, as they would be after the deletions so far. */
     private static final class Kept {
@@ -35,6 +37,7 @@ record BackupRoom(Path parent, LongSupplier usableBytes, Consumer<String> warnin
         final Set<Chunk> wanted;
         final NavigableMap<Integer, Manifest> backups = new TreeMap<>();
         final List<Chunk> chunks;
+        int keptCount; // backups whose deletion frees nothing still count
         int verified = -1; // the newest sound backup; 0: none, and -1: not read yet
 
         Kept(BackupFolder folder, Set<Chunk> wanted) throws IOException {
@@ -44,6 +47,7 @@ record BackupRoom(Path parent, LongSupplier usableBytes, Consumer<String> warnin
             for (int number : folder.numbers()) {
                 folder.intactManifest(number).ifPresent(it -> backups.put(number, it));
             }
+            this.keptCount = backups.size();
         }
 
         long freedBytes() {
@@ -59,20 +63,32 @@ record BackupRoom(Path parent, LongSupplier usableBytes, Consumer<String> warnin
             return backups.size() > 1 && backups.firstKey() < verified;
         }
 
+        void dropOldest() {
+            long before = freedBytes();
+            backups.pollFirstEntry();
+            keptCount = freedBytes() > before ? backups.size() : keptCount;
+        }
+
+        boolean isOf(String cluster) {
+            return backups.values().stream()
+                    .allMatch(it -> cluster.equals(it.settings().get(Manifest.CLUSTER_NAME)));
+        }
+
         long oldestMillis() {
             return backups.firstEntry().getValue().millis();
         }
     }
 
     @Override
-    public void make(BackupFolder own, long bytes, Set<Chunk> wanted) throws IOException {
-        if (usableBytes.getAsLong() >= bytes) {
+    public void make(BackupFolder own, String cluster, long bytes, Set<Chunk> wanted)
+            throws IOException {
+        if (disks.usableBytes(own.directory()) >= bytes) {
             return;
         }
         List<Closeable> locks = new ArrayList<>();
         try {
             List<Kept> sets = new ArrayList<>();
-            for (Path directory : folders()) {
+            for (Path directory : foldersOn(Files.getFileStore(own.directory()))) {
                 boolean isOwn = Files.isSameFile(directory, own.directory());
                 var folder = new BackupFolder(directory);
                 if (!isOwn) {
@@ -81,14 +97,14 @@ record BackupRoom(Path parent, LongSupplier usableBytes, Consumer<String> warnin
                 folder.deletePartial();
                 var set = new Kept(folder, isOwn ? wanted : Set.of());
                 // A damaged manifest may come back from a copy, and need any chunk.
-                if (set.backups.size() == folder.numbers().size()) {
+                if (set.backups.size() == folder.numbers().size() && set.isOf(cluster)) {
                     sets.add(set);
                 }
             }
-            plan(sets, bytes - usableBytes.getAsLong());
+            plan(sets, bytes - disks.usableBytes(own.directory()));
             for (Kept set : sets) {
-                int deleted = set.folder.numbers().size() - set.backups.size();
-                set.folder.prune(set.backups.size(), set.wanted);
+                int deleted = set.folder.numbers().size() - set.keptCount;
+                set.folder.prune(set.keptCount, set.wanted);
                 if (deleted > 0) {
                     warnings.accept(
                             "the disk is full, so '%s' has lost its oldest backups: %d; enlarge the disk"
@@ -102,10 +118,14 @@ record BackupRoom(Path parent, LongSupplier usableBytes, Consumer<String> warnin
         }
     }
 
-    private List<Path> folders() throws IOException {
-        try (Stream<Path> all = Files.list(parent)) {
-            return all.filter(BackupFolder::isOne).sorted().toList();
+    private List<Path> foldersOn(FileStore disk) throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (Path directory : StoreFiles.onDisk().listDirectories(parent)) {
+            if (BackupFolder.isOne(directory) && Files.getFileStore(directory).equals(disk)) {
+                found.add(directory);
+            }
         }
+        return found;
     }
 
     private void plan(List<Kept> sets, long lackingBytes) throws IOException {
@@ -121,7 +141,7 @@ record BackupRoom(Path parent, LongSupplier usableBytes, Consumer<String> warnin
                                 .formatted(parent, (lackingBytes >> 20) + 1));
             }
             if (oldest.get().canSpareOldest()) {
-                oldest.get().backups.pollFirstEntry();
+                oldest.get().dropOldest();
             } else {
                 sparing.remove(oldest.get());
             }

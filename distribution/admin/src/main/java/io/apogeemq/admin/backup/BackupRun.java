@@ -8,14 +8,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * Takes one backup. It fetches only the chunks that the folder lacks. If a failover or a restore has replaced the end of the log, new chunks are added beside the old ones, so earlier backups stay whole.
@@ -37,12 +35,13 @@ final class BackupRun {
     record Choices(
             int keptCount, boolean verifies, long bytesPerSecond, int chunkBytes, Room room) {}
 
-    /** Is asked before a run copies what is new. */
+    /** Is asked before a run copies anything. */
     interface Room {
-        Room AS_IT_IS = (own, bytes, wanted) -> {};
+        Room AS_IT_IS = (own, cluster, bytes, wanted) -> {};
 
         /** @param wanted the chunks of that folder that the run may use */
-        void make(BackupFolder own, long bytes, Set<Chunk> wanted) throws IOException;
+        void make(BackupFolder own, String cluster, long bytes, Set<Chunk> wanted)
+                throws IOException;
     }
 
     private final BackupFolder folder;
@@ -127,17 +126,18 @@ final class BackupRun {
             requireSameLog(session, previous.orElseThrow());
         }
         byte[] tables = session.packedTables();
+        addLeftOver(session, chunks);
         for (int i = 0; i < chunks.size(); i++) {
-            chunks.set(i, repaired(session, chunks.get(i)));
+            Chunk chunk = chunks.get(i);
+            if (isDamaged(chunk)) {
+                makeRoom(chunk.bytes(), chunks);
+                // The same bytes give the same file, which repairs earlier backups too.
+                chunks.set(i, fetch(session, chunk.from(), chunk.to()));
+            }
         }
-        Map<Long, List<Chunk>> byStart =
-                folder.chunks().stream().collect(Collectors.groupingBy(Chunk::from));
-        long at = chunks.isEmpty() ? session.logStart() : chunks.get(chunks.size() - 1).to();
-        makeRoom(chunks, at, session.logEnd(), tables.length);
-        while (at < session.logEnd()) {
-            Chunk next = next(session, at, byStart.getOrDefault(at, List.of()));
-            chunks.add(next);
-            at = next.to();
+        makeRoom(session.logEnd() - end(session, chunks) + tables.length, chunks);
+        while (end(session, chunks) < session.logEnd()) {
+            chunks.add(fetchNext(session, end(session, chunks)));
         }
         int number = folder.numbers().isEmpty() ? 1 : folder.numbers().last() + 1;
         Manifest backup =
@@ -153,21 +153,26 @@ final class BackupRun {
         return backup;
     }
 
-    /** What an interrupted run has copied is most likely used again. */
-    private void makeRoom(List<Chunk> shared, long from, long logEnd, int tableBytes)
-            throws IOException {
-        Set<Chunk> wanted = new HashSet<>(shared);
-        long bytes = logEnd - from;
-        long at = from;
+    private static long end(BackupSession session, List<Chunk> chunks) {
+        return chunks.isEmpty() ? session.logStart() : chunks.get(chunks.size() - 1).to();
+    }
+
+    /** Continues the chunks with those that the folder has of this log, as from an interrupted run. */
+    private void addLeftOver(BackupSession session, List<Chunk> chunks) throws IOException {
         for (Chunk chunk :
                 folder.chunks().stream().sorted(Comparator.comparingLong(Chunk::from)).toList()) {
-            if (chunk.from() == at && chunk.to() <= logEnd) {
-                wanted.add(chunk);
-                bytes -= chunk.bytes();
-                at = chunk.to();
+            if (chunk.from() == end(session, chunks) && session.has(chunk)) {
+                chunks.add(chunk);
             }
         }
-        choices.room.make(folder, bytes + tableBytes + SPARE_BYTES, wanted);
+    }
+
+    private void makeRoom(long bytes, List<Chunk> wanted) throws IOException {
+        choices.room.make(
+                folder,
+                settings.get(Manifest.CLUSTER_NAME),
+                bytes + SPARE_BYTES,
+                Set.copyOf(wanted));
     }
 
     /** The saved chunks with which the broker's log begins. The last record of each proves their {@link CommonHistory}. */
@@ -200,13 +205,7 @@ final class BackupRun {
                         + "': if it has lost its store, restore it; otherwise use another folder");
     }
 
-    private Chunk next(BackupSession session, long from, List<Chunk> candidates)
-            throws IOException {
-        for (Chunk chunk : candidates) {
-            if (session.has(chunk)) {
-                return repaired(session, chunk);
-            }
-        }
+    private Chunk fetchNext(BackupSession session, long from) throws IOException {
         long to = session.fileEnd(from);
         if (to - from > choices.chunkBytes) {
             long boundary = session.lastRecord(from, from + choices.chunkBytes).to();
@@ -215,14 +214,13 @@ final class BackupRun {
         return fetch(session, from, to);
     }
 
-    /** The same range gives the same file, which repairs earlier backups too. */
-    private Chunk repaired(BackupSession session, Chunk chunk) throws IOException {
+    private boolean isDamaged(Chunk chunk) throws IOException {
         Optional<String> damage = folder.damage(chunk, choices.verifies);
-        if (damage.isEmpty()) {
-            return chunk;
+        if (damage.isEmpty() && choices.verifies && !folder.hasWholeRecords(chunk)) {
+            damage = Optional.of("'" + folder.file(chunk) + "' was damaged on the broker");
         }
-        warnings.accept(damage.get() + ", fetching it again");
-        return fetch(session, chunk.from(), chunk.to());
+        damage.ifPresent(what -> warnings.accept(what + ", fetching it again"));
+        return damage.isPresent();
     }
 
     private Chunk fetch(BackupSession session, long from, long to) throws IOException {

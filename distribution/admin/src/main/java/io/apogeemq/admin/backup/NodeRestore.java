@@ -79,30 +79,43 @@ public final class NodeRestore {
                 swap.close();
             }
         }
-        nameOtherSets();
-        comparePlans();
-        out.flush();
-        warnings.forEach(warning -> err.println("warning: " + warning));
-        err.flush();
+        report(err);
         out.println("Start the nodes in any order.");
         out.println(
                 "If other nodes still have their stores, the sets wait until 'mqadmin foundCluster --restored' chooses the restored ones.");
         return isSound;
     }
 
-    /** Reads the backups that {@link #run} would restore, and writes nothing. The node may run. */
-    public void verify(OptionalLong until, PrintStream err) throws IOException {
+    /** Reads the backups that {@link #run} would restore, and returns the same. It writes nothing, and the node may run. */
+    public boolean verify(OptionalLong until, PrintStream err) throws IOException {
+        boolean isSound = true;
         for (SetBackup set : find(until)) {
-            set.verify();
-            out.println(
-                    "verified %s: messages up to %s"
-                            .formatted(set.name(), TimeText.millis(set.point().millis())));
+            if (set.verify()) {
+                out.println(
+                        "verified %s: messages up to %s"
+                                .formatted(set.name(), TimeText.millis(set.point().millis())));
+            } else {
+                isSound = false;
+                warnings.add(
+                        "the log of %s was damaged on the broker; while a member has its store, run 'mqadmin storeVerify', and then 'mqadmin backup --verify'"
+                                .formatted(set.name()));
+            }
             warnings.addAll(set.misfits());
         }
+        report(err);
+        out.println(
+                isSound
+                        ? "The backups can be restored."
+                        : "The backups can be restored, but without the damaged messages.");
+        return isSound;
+    }
+
+    private void report(PrintStream err) throws IOException {
+        nameOtherSets();
+        comparePlans();
         out.flush();
         warnings.forEach(warning -> err.println("warning: " + warning));
         err.flush();
-        out.println("The backups can be restored.");
     }
 
     private List<SetBackup> find(OptionalLong until) throws IOException {

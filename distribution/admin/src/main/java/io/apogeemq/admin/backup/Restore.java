@@ -128,12 +128,7 @@ public final class Restore {
         BrokerConfig config = config(point.after());
         long logEnd = new RestoredLog(files, config.store(), point).write(folder);
         if (point.before().isEmpty() && logEnd == point.logStart()) {
-            throw new CommandFailed(
-                    "backup "
-                            + point.after().number()
-                            + " has no message from before "
-                            + TimeText.millis(point.millis())
-                            + ": choose a later time, or an earlier backup without --until");
+            throw point.tooEarly();
         }
         new QueueRegistry(files, layout.queuesFile())
                 .write(new QueueRegistry.Content(0, "", List.of(), tables.deletions(logEnd)));

@@ -80,6 +80,13 @@ record RestorePoint(long millis, Optional<Manifest> before, Manifest after) {
         return before.equals(Optional.of(after));
     }
 
+    /** For a time before the first message, and before every backup. */
+    CommandFailed tooEarly() {
+        return new CommandFailed(
+                "backup %d has no message from before %s: choose a later time, or an earlier backup without --until"
+                        .formatted(after.number(), TimeText.millis(millis)));
+    }
+
     long logStart() {
         return before.orElse(after).logStart();
     }

@@ -71,13 +71,20 @@ record SetBackup(BrokerConfig broker, BackupFolder folder, RestorePoint point) {
         return broker.store().rootDir();
     }
 
-    /** Reads all that a restore would. */
-    void verify() throws IOException {
+    /** Reads all that a restore would. Returns false if the broker's log had damage already when it was copied. */
+    boolean verify() throws IOException {
         folder.tables(point.after());
         folder.tables(point.before().orElse(point.after()));
+        boolean isSound = true;
         for (Chunk chunk : point.chunks()) {
             folder.read(chunk, (at, part) -> {});
+            isSound &= folder.hasWholeRecords(chunk);
         }
+        if (point.before().isEmpty()
+                && (point.chunks().isEmpty() || oldestMillis() > point.millis())) {
+            throw point.tooEarly();
+        }
+        return isSound;
     }
 
     /** Queues and index take about a tenth of the log. */

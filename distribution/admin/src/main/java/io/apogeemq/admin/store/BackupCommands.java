@@ -76,11 +76,9 @@ final class BackupCommands {
         OptionalLong until = arguments.plausibleTime("until");
         NodeSettings node = NodeSettings.read(layout.rootDir(), System.getenv(), List.of());
         var restore = new NodeRestore(node, Path.of(arguments.require("from")), out);
-        if (arguments.has("dryRun")) {
-            restore.verify(until, err);
-            return MqStore.SOUND;
-        }
-        return restore.run(until, err) ? MqStore.SOUND : MqStore.DAMAGED;
+        boolean isSound =
+                arguments.has("dryRun") ? restore.verify(until, err) : restore.run(until, err);
+        return isSound ? MqStore.SOUND : MqStore.DAMAGED;
     }
 
     private static int runList(

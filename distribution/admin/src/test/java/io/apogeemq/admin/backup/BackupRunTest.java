@@ -17,6 +17,7 @@ import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.io.Crc;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.code.RequestCode;
@@ -34,6 +35,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -52,6 +54,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -168,6 +171,10 @@ class BackupRunTest {
         var unfinished = new BackupFolder(directory.resolve("of-another-set"));
         unfinished.lock().close();
         unfinished.addChunk(0, CHUNK_BYTES, 0, sink -> sink.accept(0, new byte[CHUNK_BYTES]));
+        // Its older backups have no chunk of their own.
+        BackupFolder quiet = copyOfBackups("quiet", Map.of(), 1, 1);
+        BackupFolder foreign =
+                copyOfBackups("foreign", Map.of(Manifest.CLUSTER_NAME, "Other"), 1, 2);
 
         leaveRoom(-10L * FILE_BYTES);
         assertRefused("enlarge it");
@@ -192,11 +199,85 @@ class BackupRunTest {
         assertTrue(
                 warnings.toString().contains("has lost its oldest backups: 1"), warnings::toString);
         assertEquals(11, messages(restore()));
+        assertEquals(Set.of(1, 2), quiet.numbers());
+        assertEquals(Set.of(1, 2), foreign.numbers());
+    }
+
+    /** The folder of another set, with copies of these backups that are older than all of ours. */
+    private BackupFolder copyOfBackups(String name, Map<String, String> settings, int... numbers)
+            throws IOException {
+        var copy = new BackupFolder(directory.resolve(name));
+        copy.lock().close();
+        for (int number : numbers) {
+            Manifest ours = folder.manifest(number);
+            for (Chunk chunk : ours.chunks()) {
+                copy.addChunk(chunk.from(), chunk.to(), chunk.mark(), to -> folder.read(chunk, to));
+            }
+            Map<String, String> all = new HashMap<>(ours.settings());
+            all.putAll(settings);
+            int next = copy.numbers().size() + 1;
+            copy.commit(
+                    new Manifest(
+                            next,
+                            next,
+                            all,
+                            ours.logStart(),
+                            ours.logEnd(),
+                            ours.tablesCrc32(),
+                            ours.chunks()),
+                    folder.packedTables(ours));
+        }
+        return copy;
+    }
+
+    @Test
+    void asksForRoomBeforeEachByteThatItFetches() throws IOException {
+        send(2);
+        long then = System.currentTimeMillis();
+        await().until(() -> System.currentTimeMillis() > then);
+        send(8);
+        backUp(ALL, false);
+        stop();
+        startOn(restore("--until", Long.toString(then)));
+        send(20); // beyond the end of the replaced history
+        var asked = new AtomicLong();
+        room = (own, cluster, bytes, wanted) -> asked.addAndGet(bytes - BackupRun.SPARE_BYTES);
+
+        Manifest second = backUp(ALL, false);
+        assertTrue(asked.getAndSet(0) >= copiedBytes);
+
+        Files.delete(folder.file(second.chunks().get(1)));
+        backUp(ALL, false);
+        assertEquals(second.chunks().get(1).bytes(), copiedBytes);
+        assertTrue(asked.get() >= copiedBytes);
+    }
+
+    @Test
+    void aVerifyingBackupFetchesAgainWhatTheBrokerHasRepairedSince() throws IOException {
+        send(10);
+        Path log = directory.resolve("store/commitlog").resolve(StoreLayout.segmentName(0));
+        flip(log, RecordLayout.MAGIC);
+        backUp(ALL, false);
+        mqstore(1, "restore", directory + "/damaged", "-f", folder.directory().toString());
+        flip(log, RecordLayout.MAGIC);
+
+        backUp(ALL, true);
+
+        assertEquals(10, messages(restore()));
+    }
+
+    private static void flip(Path path, int position) throws IOException {
+        try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.seek(position);
+            int value = file.read();
+            file.seek(position);
+            file.write(value ^ 1);
+        }
     }
 
     /** Beyond the run's spare bytes. */
     private void leaveRoom(long bytes) {
-        room = new BackupRoom(directory, () -> BackupRun.SPARE_BYTES + bytes, warnings::add);
+        room = new BackupRoom(directory, any -> BackupRun.SPARE_BYTES + bytes, warnings::add);
     }
 
     @Test

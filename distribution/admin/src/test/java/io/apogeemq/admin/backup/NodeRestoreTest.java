@@ -16,6 +16,7 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.message.Message;
+import io.apogeemq.common.message.RecordLayout;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.NodeSettings;
@@ -182,6 +183,44 @@ class NodeRestoreTest {
         Path chunk = tree(backups.resolve("broker-d/log")).get(1);
         Files.write(chunk, new byte[(int) Files.size(chunk)]);
         assertRefused("is damaged", "--dryRun");
+    }
+
+    /** The chart lets the operator delete the nodes' data once a dry run has passed. */
+    @Test
+    void aDryRunSaysAllThatTheRestoreWould() throws IOException {
+        assertRefused("no message from before", "--dryRun", "--until", "2020-01-01#00:00:00:000");
+
+        StoreFiles.onDisk().deleteTree(backups.resolve("broker-b"));
+        assertHas(restore(0, "--dryRun"), "has no backup of broker-b");
+
+        addBackupOfADamagedLog(new BackupFolder(backups.resolve("broker-c")));
+        assertHas(restore(1, "--dryRun"), "the log of broker-c was damaged on the broker");
+        assertHas(restore(1), "the log of broker-c was damaged on the broker");
+    }
+
+    private static void addBackupOfADamagedLog(BackupFolder folder) throws IOException {
+        Manifest last = folder.manifest(folder.numbers().last());
+        List<Chunk> chunks = new ArrayList<>(last.chunks());
+        Chunk whole = chunks.get(0);
+        byte[] bytes = Files.readAllBytes(folder.file(whole));
+        bytes[RecordLayout.MAGIC] ^= 1;
+        chunks.set(
+                0,
+                folder.addChunk(
+                        whole.from(),
+                        whole.to(),
+                        whole.mark(),
+                        to -> to.accept(whole.from(), bytes)));
+        folder.commit(
+                new Manifest(
+                        last.number() + 1,
+                        last.millis(),
+                        last.settings(),
+                        last.logStart(),
+                        last.logEnd(),
+                        last.tablesCrc32(),
+                        chunks),
+                folder.packedTables(last));
     }
 
     @Test
