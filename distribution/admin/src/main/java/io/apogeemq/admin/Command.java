@@ -21,6 +21,7 @@ import org.apache.commons.cli.Options;
  *     {@code --verbose} and {@code -h}
  * @param examples arguments that follow {@code mqadmin NAME -n localhost:9876}
  * @param isOffline whether it works without any cluster, so that its examples name none
+ * @param needsNamedTarget whether a context gives it no cluster or controller
  * @param destructive whether it can delete something, or skip or give up messages, with options of these long names
  */
 public record Command(
@@ -30,6 +31,7 @@ public record Command(
         Options options,
         List<String> examples,
         boolean isOffline,
+        boolean needsNamedTarget,
         Reach reach,
         Predicate<Set<String>> destructive,
         Consumer<Invocation> action) {
@@ -68,6 +70,7 @@ public record Command(
         private final Subject subject;
         private final String name;
         private Reach reach = Reach.ALL_SETS;
+        private boolean needsNamedTarget;
         private Predicate<Set<String>> destructive = typed -> false;
 
         private Builder(Subject subject, String name) {
@@ -90,6 +93,12 @@ public record Command(
             return this;
         }
 
+        /** Marks a command that would do harm with a forgotten {@code -b} and the cluster of a context. */
+        public Builder needsNamedTarget() {
+            needsNamedTarget = true;
+            return this;
+        }
+
         /** Marks a command that changes nothing in the cluster. Its help says so. */
         public Builder readsOnly() {
             reach = Reach.NOTHING;
@@ -105,13 +114,31 @@ public record Command(
         /** Ends the command with its action. */
         public Command runs(Consumer<Invocation> action) {
             return new Command(
-                    subject, name, purpose, options, examples, false, reach, destructive, action);
+                    subject,
+                    name,
+                    purpose,
+                    options,
+                    examples,
+                    false,
+                    needsNamedTarget,
+                    reach,
+                    destructive,
+                    action);
         }
 
         /** The same for a command that connects to no server. */
         public Command runsOffline(Consumer<Invocation> action) {
             return new Command(
-                    subject, name, purpose, options, examples, true, reach, destructive, action);
+                    subject,
+                    name,
+                    purpose,
+                    options,
+                    examples,
+                    true,
+                    needsNamedTarget,
+                    reach,
+                    destructive,
+                    action);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.admin;
 
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The cluster that a command line means, by its options, its context and the environment.
@@ -17,15 +16,6 @@ record Destination(
         String nameServers,
         Map<String, String> environment) {
     static final String NAME_SERVERS = "NAMESRV_ADDR";
-
-    /** With a forgotten -b, these would spread an ordered topic, drop offsets, give up messages, or switch a whole site. */
-    private static final Set<String> NEED_NAMED_TARGET =
-            Set.of(
-                    "importMetadata",
-                    "deleteSubGroup",
-                    "acknowledgeLoss",
-                    "standbyPromote",
-                    "standbyForget");
 
     static Destination of(Arguments arguments, Map<String, String> environment) {
         Optional<Context> context = Context.find(arguments.text(Context.OPTION), environment);
@@ -43,7 +33,7 @@ record Destination(
     }
 
     static boolean takesDefaults(Command command) {
-        return !command.isOffline() && !NEED_NAMED_TARGET.contains(command.name());
+        return !command.isOffline() && !command.needsNamedTarget();
     }
 
     /** Leaves out the environment, which may have secrets. */

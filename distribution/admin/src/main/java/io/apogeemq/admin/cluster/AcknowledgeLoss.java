@@ -14,6 +14,7 @@ public final class AcknowledgeLoss {
 
     public static Command command() {
         return Command.named("acknowledgeLoss", Subject.CLUSTER)
+                .needsNamedTarget() // it gives up messages
                 .destructive()
                 .purpose("stop doctor from reporting the messages that a broker has lost")
                 .with(

@@ -21,6 +21,7 @@ public final class DeleteSubGroup {
 
     public static Command command() {
         return Command.named("deleteSubGroup", Subject.GROUPS)
+                .needsNamedTarget() // it can drop offsets
                 .destructive()
                 .purpose("delete a consumer group")
                 .with(OptionTexts.brokerOrCluster())

@@ -24,6 +24,7 @@ public final class ImportMetadata {
 
     public static Command command() {
         return Command.named("importMetadata", Subject.METADATA)
+                .needsNamedTarget() // it could spread an ordered topic
                 .destructive()
                 .purpose("create or update the topics and groups, or the users, of an export")
                 .with(OptionTexts.brokerOrCluster())

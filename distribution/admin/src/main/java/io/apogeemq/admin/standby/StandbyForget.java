@@ -14,6 +14,7 @@ public final class StandbyForget {
 
     public static Command command() {
         return Command.named("standbyForget", Subject.CLUSTER)
+                .needsNamedTarget() // it concerns a whole site
                 .destructive()
                 .purpose("tell the active site that the other one is gone for good")
                 .with(OptionTexts.brokerOrCluster())

@@ -27,6 +27,7 @@ public final class StandbyPromote {
 
     public static Command command() {
         return Command.named("standbyPromote", Subject.CLUSTER)
+                .needsNamedTarget() // it switches a whole site
                 .destructive()
                 .purpose("make a standby site the active one")
                 .with(OptionTexts.brokerOrCluster())
