@@ -191,6 +191,9 @@ class ActionJourneysTest {
                 (browser.driver().getCurrentUrl() + browser.driver().getPageSource())
                         .contains("passw0rd"));
         browser.click("[data-open=finish]");
+        browser.click("dialog[open] [type=submit]");
+        browser.awaitText("dialog[open]", "Both passwords stay valid");
+        browser.click("[name=whenUnused]");
         submit("user-finish", "was saved");
         browser.click("[data-open=type]");
         browser.click("[value=super]");

@@ -34,11 +34,7 @@ final class Producers {
     static final String GROUP = "producers";
     private static final int PRODUCERS = 3;
     private static final int KEYS = 11;
-    static final byte[] HEARTBEAT =
-            """
-            {"clientID":"producer","consumerDataSet":[],"producerDataSet":[{"groupName":"producers"}]}
-            """
-                    .getBytes(StandardCharsets.US_ASCII);
+    static final byte[] HEARTBEAT = heartbeatOf("producer");
 
     private enum Kind {
         PLAIN,
@@ -103,6 +99,14 @@ final class Producers {
 
     static boolean isRolledBack(String name) {
         return name.startsWith("R");
+    }
+
+    static byte[] heartbeatOf(String clientId) {
+        return """
+        {"clientID":"%s","consumerDataSet":[],"producerDataSet":[{"groupName":"producers"}]}
+        """
+                .formatted(clientId)
+                .getBytes(StandardCharsets.US_ASCII);
     }
 
     private void heartbeat() {

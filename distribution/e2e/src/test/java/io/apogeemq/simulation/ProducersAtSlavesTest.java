@@ -290,10 +290,7 @@ class ProducersAtSlavesTest {
 
     private static void announce(
             ScriptedCluster cluster, Caller producer, BrokerHost broker, String id) {
-        byte[] body =
-                new String(Producers.HEARTBEAT, StandardCharsets.US_ASCII)
-                        .replace("\"producer\"", '"' + id + '"')
-                        .getBytes(StandardCharsets.US_ASCII);
+        byte[] body = Producers.heartbeatOf(id);
         var heartbeat = RemotingCommand.request(RequestCode.HEART_BEAT, CommandHeader.EMPTY, body);
         assertTrue(cluster.call(producer, broker.address(), heartbeat).isPresent());
     }

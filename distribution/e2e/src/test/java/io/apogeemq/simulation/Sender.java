@@ -84,8 +84,9 @@ final class Sender {
                 it -> {
                     route = it;
                     routeUntil = askedAt + RoutedClient.ROUTE_AGE;
-                    RoutedClient.masters(it)
-                            .forEach(master -> client.heartbeat(master, Producers.HEARTBEAT));
+                    // A restarted broker tells a group's applications apart by client id.
+                    byte[] heartbeat = Producers.heartbeatOf("producer-" + topic);
+                    RoutedClient.masters(it).forEach(master -> client.heartbeat(master, heartbeat));
                 });
         return fetched.isPresent();
     }

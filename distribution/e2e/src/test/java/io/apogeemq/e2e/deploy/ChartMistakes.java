@@ -106,8 +106,9 @@ record ChartMistakes(NodesOnKubernetesIT test, ControlPlane cluster, Kubelet kub
         test.run(UPGRADE + ",resources.requests.cpu=200");
         kubelet.runUntil(() -> !kubelet.running().contains(last), last::log);
 
-        test.run(UPGRADE + ",resources.requests.cpu=200m");
+        String notes = test.run(UPGRADE + ",resources.requests.cpu=200m");
 
+        assertContains(notes, "kubectl delete pod -n shop mq-2"); // the remedy for Kubernetes 1.35
         kubelet.runUntil(
                 () -> Collections.disjoint(before, kubelet.running()), () -> "a pod is left");
         test.awaitWhole(3);

@@ -161,28 +161,38 @@ class AccessDoctorTest {
                 examined(admin);
             }
 
-            for (Credentials user : List.of(Credentials.NONE, cluster.createUser("guest"))) {
-                try (var admin = AdminClient.connect(cluster.nameServers(), user)) {
-                    Diagnosis diagnosis =
-                            Patient.await(
-                                    new Doctor(admin)::examine,
-                                    it ->
-                                            it.unchecked().stream()
-                                                    .allMatch(
-                                                            gap ->
-                                                                    gap.reason()
-                                                                            == Unchecked.Reason
-                                                                                    .NOT_ALLOWED));
+            try (var admin = AdminClient.connect(cluster.nameServers(), Credentials.NONE)) {
+                Diagnosis diagnosis =
+                        Patient.await(
+                                new Doctor(admin)::examine,
+                                it ->
+                                        it.unchecked().stream()
+                                                .allMatch(
+                                                        gap ->
+                                                                gap.reason()
+                                                                        == Unchecked.Reason
+                                                                                .NOT_ALLOWED));
 
-                    assertEquals(Verdict.INCOMPLETE, diagnosis.verdict());
-                    assertEquals(List.of(), diagnosis.findings());
-                    assertTrue(
-                            diagnosis
-                                    .unchecked()
-                                    .get(0)
-                                    .text(Locale.ENGLISH)
-                                    .contains("for lack of rights"));
-                }
+                assertEquals(Verdict.INCOMPLETE, diagnosis.verdict());
+                assertEquals(List.of(), diagnosis.findings());
+                assertTrue(
+                        diagnosis
+                                .unchecked()
+                                .get(0)
+                                .text(Locale.ENGLISH)
+                                .contains("for lack of rights"));
+            }
+
+            // A user without rights on the cluster sees only its own part.
+            try (var admin =
+                    AdminClient.connect(cluster.nameServers(), cluster.createUser("guest"))) {
+                Diagnosis diagnosis =
+                        Patient.await(new Doctor(admin)::examine, it -> it.unchecked().isEmpty());
+
+                assertEquals(Verdict.HEALTHY, diagnosis.verdict());
+                assertEquals(
+                        List.of(Kind.LIMITED_VIEW),
+                        diagnosis.findings().stream().map(Finding::kind).toList());
             }
         }
     }

@@ -122,7 +122,11 @@ final class GrpcPlay extends Play {
         }
         see("settings of a producer", producer.start(ClientType.PRODUCER, publishing));
         ClientType type = oneOf(ClientType.SIMPLE_CONSUMER, ClientType.PUSH_CONSUMER);
-        see("settings of a " + type, consumer.start(type, subscribing));
+        Settings.Builder settings = consumer.start(type, subscribing).toBuilder();
+        seen.see(
+                "whether the first retry delay comes twice in " + language,
+                dropRepeatedDelay(settings));
+        see("settings of a " + type, settings.build());
         see(
                 "heartbeat",
                 consumer.call()
@@ -424,6 +428,15 @@ final class GrpcPlay extends Play {
 
     private static FilterExpression everything() {
         return FilterExpression.newBuilder().setType(FilterType.TAG).setExpression("*").build();
+    }
+
+    private static boolean dropRepeatedDelay(Settings.Builder settings) {
+        var delays = settings.getBackoffPolicy().getCustomizedBackoff().getNextList();
+        boolean isRepeated = delays.size() > 1 && delays.get(0).equals(delays.get(1));
+        if (isRepeated) {
+            settings.getBackoffPolicyBuilder().getCustomizedBackoffBuilder().removeNext(0);
+        }
+        return isRepeated;
     }
 
     /** Notes each field of an answer by its path. */

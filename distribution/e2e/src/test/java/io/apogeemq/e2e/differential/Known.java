@@ -226,6 +226,11 @@ record Known(String row, String step, String apache, String ours) {
                             "(settings\\.)?subscription\\.(lite_subscription_quota|max_lite_topic_size)=\\d+",
                             ""),
                     new Known(
+                            "The retry delays of a consumer in C++",
+                            "whether the first retry delay comes twice in CPP",
+                            "false",
+                            "true"),
+                    new Known(
                             "A topic without `message.type`",
                             "route of .*-untyped",
                             "",

@@ -152,10 +152,12 @@ public final class BusyCluster implements AutoCloseable {
         excuse.end();
     }
 
-    /**
-     * Returns when the node is in sync, but it does not lead yet. The chart's rollout goes on at that
-     * point too. {@code checkNodes} would wait for the lead, which takes two route intervals or more.
-     */
+    /** The manual's script and the chart's {@code preStop} both ask before a stop, so the leads return in between. */
+    public void awaitPermissionToStop(String node) {
+        nodes.mqadmin("checkNodes --wait 600 --stop " + node, Duration.ofMinutes(11));
+    }
+
+    /** Returns when the node is in sync, but it does not lead yet. */
     public void restart(String node, Install release, Runnable whileDown) {
         nodes.stop(node);
         whileDown.run();

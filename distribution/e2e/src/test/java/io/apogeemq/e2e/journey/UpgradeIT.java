@@ -70,6 +70,7 @@ class UpgradeIT {
     void theLastReleaseGoesUp() throws IOException {
         need(4, old);
         for (String node : cluster.members()) {
+            cluster.awaitPermissionToStop(node);
             cluster.step("up-" + node, () -> cluster.restart(node, Install.shared(), log::evict));
         }
         nodes.useToolsOf(Install.shared());
@@ -100,6 +101,7 @@ class UpgradeIT {
         List<String> members = cluster.members();
         stalls.step("back~", () -> cluster.restart(members.get(0), old, log::evict));
         for (String node : members.subList(1, 3)) {
+            cluster.awaitPermissionToStop(node);
             cluster.step("back-" + node, () -> cluster.restart(node, old, log::evict));
         }
         log.assertIsKept();
