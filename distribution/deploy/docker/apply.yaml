@@ -3,4 +3,4 @@
 # topics:
 #   orders: {queues: 8}
 # groups:
-#   billing: {retryMaxTimes: 5}
+#   billing: {}
