@@ -29,12 +29,14 @@ final class RetryingPassengers implements Passengers {
 
     private final ThreeNodes nodes;
     private final Path folder;
+    private final DroppedKeys droppedByCpp;
     private final Map<RealClient, ClientProcess> producers = new EnumMap<>(RealClient.class);
     private final Map<RealClient, ClientProcess> consumers = new EnumMap<>(RealClient.class);
 
     RetryingPassengers(ThreeNodes nodes) {
         this.nodes = nodes;
         folder = nodes.folder().resolve("retrying");
+        droppedByCpp = new DroppedKeys(nodes, folder, RealClient.PYTHON_CPP.name());
     }
 
     @Override
@@ -106,27 +108,12 @@ final class RetryingPassengers implements Passengers {
 
     /** Reports what that client has dropped by itself. Any other loss fails. */
     private void awaitRetriesOfCpp() {
+        awaitAllSentSoFar("consumed", List.of(RealClient.PYTHON_CPP));
         ClientProcess consumer = consumers.get(RealClient.PYTHON_CPP);
+        droppedByCpp.assertFinds(consumer.events("identified"));
         List<String> sent = producers.get(RealClient.PYTHON_CPP).keys("sent");
-        await().atMost(Deadline.LONG.multipliedBy(2))
-                .pollInterval(Duration.ofSeconds(3))
-                .untilAsserted(() -> assertEquals(Set.of(), unexcusedLosses(consumer, sent)));
         System.out.println(
                 "PYTHON_CPP never sent the retries of " + consumer.missing("consumed", sent));
-    }
-
-    private Set<String> unexcusedLosses(ClientProcess consumer, List<String> sent)
-            throws IOException {
-        Set<String> missing = consumer.missing("consumed", sent);
-        var unsent = UnsentRetries.in(folder);
-        for (ClientProcess.Event delivery : consumer.events("identified")) {
-            String[] idAndOffset = delivery.details().split(" ", 2);
-            if (missing.contains(delivery.key())
-                    && unsent.includes(idAndOffset[0], idAndOffset[1])) {
-                missing.remove(delivery.key());
-            }
-        }
-        return missing;
     }
 
     /** Waits until new messages flow through each client, so that no fault meets an idle one. */
@@ -162,10 +149,14 @@ final class RetryingPassengers implements Passengers {
                 .untilAsserted(() -> assertEquals(Map.of(), lacking(event, sent)));
     }
 
-    private Map<RealClient, Set<String>> lacking(String event, Map<RealClient, List<String>> sent) {
+    private Map<RealClient, Set<String>> lacking(String event, Map<RealClient, List<String>> sent)
+            throws IOException {
         Map<RealClient, Set<String>> missing = new EnumMap<>(RealClient.class);
         sent.forEach(
                 (client, keys) -> missing.put(client, consumers.get(client).missing(event, keys)));
+        if (!missing.getOrDefault(RealClient.PYTHON_CPP, Set.of()).isEmpty()) {
+            missing.get(RealClient.PYTHON_CPP).removeAll(droppedByCpp.find());
+        }
         missing.values().removeIf(Set::isEmpty);
         return missing;
     }

@@ -24,10 +24,14 @@ import java.util.stream.Stream;
  * @param sentBack the physical offsets in all send-backs that the client has written to a socket
  */
 record UnsentRetries(List<String> log, Set<String> sentBack) {
+    /** A message in its topic, or one of its retries. */
+    record Copy(String key, String messageId, int reconsumeTimes, long physicalOffset) {}
+
     /** The words of {@code strace} that record the writes, and leave the client the same process. */
     static final String TRACING =
             "-D -f --seccomp-bpf -qq -e trace=write,writev,sendto,sendmsg -s 65536 -o writes.txt";
 
+    private static final String GAVE_UP = "[sendMessageBack:";
     private static final Pattern SEND_BACK =
             Pattern.compile("\"code\":36,.*?\"offset\":\"(\\d+)\"");
     private static final DateTimeFormatter TIME =
@@ -60,22 +64,28 @@ record UnsentRetries(List<String> log, Set<String> sentBack) {
         return new UnsentRetries(log, sentBack);
     }
 
-    boolean includes(String messageId, String physicalOffset) {
-        return !sentBack.contains(physicalOffset)
-                && timesOf("its msgId is:" + messageId + ",").anyMatch(this::gaveUpSoonAfter);
+    boolean includes(Copy copy) {
+        String message = "its msgId is:" + copy.messageId() + ",";
+        String attempt = "reconsume times is:" + copy.reconsumeTimes() + "[";
+        return !sentBack.contains(String.valueOf(copy.physicalOffset()))
+                && timesOf(message, attempt).anyMatch(this::gaveUpSoonAfter);
+    }
+
+    long failedSendBacks() {
+        return timesOf(GAVE_UP).count();
     }
 
     private boolean gaveUpSoonAfter(LocalDateTime failure) {
-        return timesOf("[sendMessageBack:")
+        return timesOf(GAVE_UP)
                 .anyMatch(
                         it ->
                                 !it.isBefore(failure)
                                         && it.isBefore(failure.plusSeconds(GIVES_UP_SECONDS)));
     }
 
-    private Stream<LocalDateTime> timesOf(String text) {
+    private Stream<LocalDateTime> timesOf(String... texts) {
         return log.stream()
-                .filter(it -> it.contains(text))
+                .filter(it -> Stream.of(texts).allMatch(it::contains))
                 .map(it -> LocalDateTime.parse(it.split("[\\[\\].]", 3)[1], TIME));
     }
 }

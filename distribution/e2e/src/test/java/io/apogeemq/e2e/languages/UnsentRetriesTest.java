@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.apogeemq.e2e.languages.UnsentRetries.Copy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -11,10 +12,10 @@ import org.junit.jupiter.api.Test;
 class UnsentRetriesTest {
     private static final List<String> LOG =
             List.of(
-                    "[2027-Jan-02 03:57:01.8](warning):consume fail, its msgId is:EARLY, index is:0",
-                    "[2027-Jan-02 03:57:26.8](warning):consume fail, its msgId is:DROPPED, index is:0",
+                    "[2027-Jan-02 03:57:01.8]its msgId is:EARLY, index is:0, reconsume times is:1[",
+                    "[2027-Jan-02 03:57:26.8]its msgId is:DROPPED, index is:6, reconsume times is:1[",
                     "[2027-Jan-02 03:57:26.9](error):msg: response is null[sendMessageBack:252]",
-                    "[2027-Jan-02 03:57:28.1](warning):consume fail, its msgId is:LATE, index is:0");
+                    "[2027-Jan-02 03:57:28.1]its msgId is:LATE, index is:0, reconsume times is:1[");
     private static final String WRITES =
             """
             7 writev(28, [{iov_base="{'code':36,'extFields':{'offset':'296'}}{'code':36,'extFields':{'off", \
@@ -26,19 +27,24 @@ class UnsentRetriesTest {
 
     @Test
     void excusesWhatTheClientGaveUpAndNeverWrote() {
-        assertTrue(unsent.includes("DROPPED", "29"));
+        assertTrue(unsent.includes(new Copy("k1", "DROPPED", 1, 29)));
     }
 
     @Test
     void excusesNothingThatWasWritten() {
-        assertFalse(unsent.includes("DROPPED", "296"));
-        assertFalse(unsent.includes("DROPPED", "768"));
+        assertFalse(unsent.includes(new Copy("k1", "DROPPED", 1, 296)));
+        assertFalse(unsent.includes(new Copy("k1", "DROPPED", 1, 768)));
     }
 
     @Test
     void excusesNothingWithoutAFailureInTheLog() {
         List.of("EARLY", "LATE", "UNKNOWN")
-                .forEach(it -> assertFalse(unsent.includes(it, "29"), it));
+                .forEach(it -> assertFalse(unsent.includes(new Copy("k1", it, 1, 29)), it));
+    }
+
+    @Test
+    void excusesNoRetryThatTheClientNeverGot() {
+        assertFalse(unsent.includes(new Copy("k1", "DROPPED", 2, 29)));
     }
 
     @Test
