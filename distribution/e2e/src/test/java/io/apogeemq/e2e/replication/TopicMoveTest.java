@@ -74,9 +74,9 @@ class TopicMoveTest extends TwoBrokerFixture {
 
     @Test
     void aGroupThatPopsGetsItsRetriesAndOpenMessagesAtTheTarget() {
-        cluster.send("Orders", 2);
+        List<String> sent = cluster.send("Orders", 2);
         var source = new PoppingGroup(cluster.admin(), cluster.master("a"));
-        List<PoppedMessage> popped = source.pop(2);
+        List<PoppedMessage> popped = source.pop(sent.size());
         source.fail(popped.get(0));
 
         cluster.run(MOVE + " --finish");
