@@ -10,7 +10,7 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
-import io.apogeemq.remoting.code.Reason;
+import io.apogeemq.remoting.code.Remarks;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -172,10 +172,7 @@ final class MasterLink implements AutoCloseable {
                 Deadline.after(epochs.isPresent() ? TIMEOUT : Duration.ZERO, machine.clock());
         while (true) {
             Response response = calls.call(master.address(), request.get());
-            boolean isEarly =
-                    !response.isSuccess()
-                            && (Replication.IS_SLAVE_TOO.equals(response.remark())
-                                    || Reason.CHANGING_ROLE.begins(response.remark()));
+            boolean isEarly = !response.isSuccess() && Remarks.isNotYetMaster(response.remark());
             if (!isEarly || deadline.hasPassed()) {
                 return response;
             }

@@ -12,6 +12,7 @@ import io.apogeemq.broker.site.Site;
 import io.apogeemq.broker.state.LogEnds;
 import io.apogeemq.broker.state.RecentCut;
 import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.remoting.code.Remarks;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -46,8 +47,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Replication implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Replication.class);
-    static final String IS_SLAVE_TOO =
-            "this broker is a slave too, only a master can fetch its log";
 
     private static final String TASK = "ha-accept";
 
@@ -410,7 +409,7 @@ public final class Replication implements AutoCloseable {
     private void requireMember(AttachReplicaRequestHeader header) {
         if (identity.brokerId() != MASTER_ID && header.brokerId() != MASTER_ID) {
             throw new RequestRefused( // a slave would cut its log to the end of this one
-                    ResponseCode.SYSTEM_ERROR, IS_SLAVE_TOO);
+                    ResponseCode.SYSTEM_ERROR, Remarks.SLAVE_TOO);
         }
         if (header.masterEpoch() != epoch) { // the log of another term would cut the wrong records
             throw new RequestRefused(

@@ -11,6 +11,10 @@ public final class Remarks {
     /** Ends the answer about a topic that is closed while it grows or moves. */
     public static final String MOVING = "fetch the route and try again";
 
+    /** Answers a slave that wants to follow another slave. */
+    public static final String SLAVE_TOO =
+            "this broker is a slave too, only a master can fetch its log";
+
     private Remarks() {}
 
     public static boolean isPaused(String remark) {
@@ -19,6 +23,11 @@ public final class Remarks {
 
     public static boolean isMoving(String remark) {
         return remark.endsWith(MOVING);
+    }
+
+    /** To a slave that wants to follow: the broker may become the master in a moment. */
+    public static boolean isNotYetMaster(String remark) {
+        return remark.equals(SLAVE_TOO) || Reason.CHANGING_ROLE.begins(remark);
     }
 
     /** With SYSTEM_BUSY: the server has not begun the request. */

@@ -45,6 +45,9 @@ public final class Stakes {
         if (Remarks.isMoving(remark)) {
             return Optional.of(Stake.NOTHING);
         }
+        if (requestCode == RequestCode.ATTACH_REPLICA && Remarks.isNotYetMaster(remark)) {
+            return Optional.of(Stake.NOTHING); // slaves ask early in each failover, on purpose
+        }
         if (RequestCode.carriesMessages(requestCode) && !isTool(group)) {
             return Optional.of(
                     passesByItself(responseCode, remark) ? Stake.PROGRESS : Stake.MESSAGES);

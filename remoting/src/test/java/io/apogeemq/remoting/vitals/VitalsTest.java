@@ -96,6 +96,29 @@ class VitalsTest {
                         "G"));
     }
 
+    @Test
+    void slavesThatAskEarlyInSeveralFailoversRaiseNoAlarm() {
+        refuseSlavesInThreeFailovers(ResponseCode.SYSTEM_ERROR, Remarks.SLAVE_TOO);
+        refuseSlavesInThreeFailovers(
+                Reason.CHANGING_ROLE.code(), Reason.CHANGING_ROLE.text() + "try again");
+
+        assertEquals(0, alarms());
+        assertTrue(counts.all().get(0).isNotable(Refused.PATIENCE));
+
+        refuseSlavesInThreeFailovers(ResponseCode.SYSTEM_ERROR, "the logs differ");
+
+        assertEquals(1, alarms());
+    }
+
+    private void refuseSlavesInThreeFailovers(int code, String remark) {
+        Stake stake = Stakes.of(RequestCode.ATTACH_REPLICA, code, remark, "", "").orElseThrow();
+        for (int failover = 0; failover < 3; failover++) {
+            clock.advance(Duration.ofSeconds(25));
+            counts.count(
+                    Subject.of(stake, "ATTACH_REPLICA", ResponseCode.nameOf(code)), "mq2", remark);
+        }
+    }
+
     private void refuseSendsOnAnOldRoute() {
         for (int code :
                 List.of(
