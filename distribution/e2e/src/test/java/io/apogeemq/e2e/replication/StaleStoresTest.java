@@ -127,8 +127,14 @@ class StaleStoresTest {
         int end = (int) group.status(master).logEnd();
         group.stop("a");
         group.awaitMaster(successor, 0);
+        Deadline.await(() -> inSyncSet().contains("#SyncStateSetNums\t1"), this::inSyncSet);
         group.stopAll();
         return Arrays.copyOf(group.log("a"), end);
+    }
+
+    /** As the controller has it, which hears of a change later than the master knows it. */
+    private String inSyncSet() {
+        return group.admin("getSyncStateSet", "-a", group.controllerAddress(), "-b", "group");
     }
 
     private void electFirstMember() {
