@@ -57,14 +57,14 @@ class ElectedMasterTest {
         BrokerServer a = group.startElected("a", PATIENT);
         awaitMaster(a, 0);
         BrokerServer b = group.startElected("b", PATIENT);
-        awaitMaster(a, 1);
+        group.awaitSuccessor(a);
         List<String> sent = new ArrayList<>(traffic.send(0, 500));
 
         group.stop("a");
         awaitMaster(b, 0);
         sent.addAll(traffic.send(500, 500));
         group.startElected("a", PATIENT);
-        awaitMaster(b, 1);
+        group.awaitSuccessor(b);
         sent.addAll(traffic.send(1000, 10));
         group.stop("b");
         awaitMaster(group.member("a"), 0);
@@ -93,7 +93,7 @@ class ElectedMasterTest {
         BrokerServer a = group.startElected("a", PATIENT);
         awaitMaster(a, 0);
         BrokerServer b = group.startElected("b", PATIENT);
-        awaitMaster(a, 1);
+        group.awaitSuccessor(a);
         group.join(b, "readers", "member-1");
 
         group.stop("a");
@@ -169,7 +169,7 @@ class ElectedMasterTest {
         awaitMaster(a, 0);
         traffic.send(0, 1);
         BrokerServer b = group.startElected("b", PATIENT);
-        awaitMaster(a, 1);
+        group.awaitSuccessor(a);
         assertEquals(List.of(0, 1), lock(a, "first", 0, 1));
         assertEquals(Optional.empty(), group.lock(a, "x".repeat(2000), 3));
         group.unlock(a, "first", 1);
@@ -203,7 +203,7 @@ class ElectedMasterTest {
         BrokerServer a = group.startElected("a", PATIENT);
         awaitMaster(a, 0);
         BrokerServer b = group.startElected("b", PATIENT);
-        awaitMaster(a, 1);
+        group.awaitSuccessor(a);
         await().atMost(Duration.ofSeconds(60)).until(() -> b.registeredCount() == 1);
         group.wipeWritePermission();
 
