@@ -9,6 +9,7 @@ import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
+import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionChecker;
 import io.apogeemq.client.producer.TransactionProducer;
@@ -308,11 +309,27 @@ public final class BrokerGroup implements AutoCloseable {
     /** Waits until the controller could elect the only slave of this master. */
     public void awaitSuccessor(BrokerServer master) {
         awaitMaster(master, 1);
-        awaitServers()
-                .until(
-                        () ->
-                                admin("getSyncStateSet", "-a", controllerAddress(), "-b", "group")
-                                        .contains("#SyncStateSetNums\t2"));
+        List<String> inSync = awaitServers().until(this::inSyncMembers, it -> it.size() == 2);
+        members.forEach(
+                (folder, member) -> {
+                    if (inSync.stream().anyMatch(it -> it.contains("'" + member.address() + "'"))) {
+                        awaitTables(folder);
+                    }
+                });
+    }
+
+    /** A line for each, from the controller. It hears of a change later than the master knows it. */
+    List<String> inSyncMembers() {
+        return admin("getSyncStateSet", "-a", controllerAddress(), "-b", "group")
+                .lines()
+                .filter(it -> it.startsWith("InSyncReplica:"))
+                .toList();
+    }
+
+    /** A new or truncated store can't lead until it has copied the master's tables too. */
+    private void awaitTables(String folder) {
+        Path config = directory.resolve(folder).resolve("data/store/config");
+        awaitServers().until(() -> Files.notExists(MemberStore.incompleteMarker(config)));
     }
 
     public void awaitMaster(BrokerServer broker, int slaves) {

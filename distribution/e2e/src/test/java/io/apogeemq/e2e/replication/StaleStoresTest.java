@@ -127,14 +127,9 @@ class StaleStoresTest {
         int end = (int) group.status(master).logEnd();
         group.stop("a");
         group.awaitMaster(successor, 0);
-        Deadline.await(() -> inSyncSet().contains("#SyncStateSetNums\t1"), this::inSyncSet);
+        await().atMost(Deadline.LONG).until(group::inSyncMembers, it -> it.size() == 1);
         group.stopAll();
         return Arrays.copyOf(group.log("a"), end);
-    }
-
-    /** As the controller has it, which hears of a change later than the master knows it. */
-    private String inSyncSet() {
-        return group.admin("getSyncStateSet", "-a", group.controllerAddress(), "-b", "group");
     }
 
     private void electFirstMember() {
