@@ -70,35 +70,6 @@ public record BrokerConfig(
     }
 
     /**
-     * @deprecated use {@link #of}, or pass the settings of timers, too
-     */
-    @Deprecated
-    public BrokerConfig(
-            BrokerIdentity identity,
-            String bindAddress,
-            TopicRules topics,
-            SendConfig send,
-            PullConfig pull,
-            RegistrationConfig registration,
-            StoreConfig store,
-            Path configDir,
-            ConfigValues values,
-            Optional<Path> file) {
-        this(
-                identity,
-                bindAddress,
-                topics,
-                send,
-                pull,
-                registration,
-                store,
-                DelayKeys.timers(values),
-                configDir,
-                values,
-                file);
-    }
-
-    /**
      * Derives the configuration from the text form.
      *
      * @param home the installation, for the default location of the store

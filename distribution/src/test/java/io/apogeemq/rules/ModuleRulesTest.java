@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsid
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -274,6 +275,14 @@ class ModuleRulesTest {
                         resideInAPackage("io.apogeemq.admin..")
                                 .and(resideOutsideOfPackages(belowCommands)))
                 .check(ours);
+    }
+
+    /** Only what the manual shows has to stay, and it shows nothing deprecated. */
+    @Test
+    void nothingIsDeprecated() {
+        String reason = "what the manual does not show is deleted; exempt here what it shows";
+        noClasses().should().beAnnotatedWith(Deprecated.class).because(reason).check(ours);
+        noMembers().should().beAnnotatedWith(Deprecated.class).because(reason).check(ours);
     }
 
     @Test

@@ -181,30 +181,6 @@ public final class MessageStore
         parts.pipeline.publish();
     }
 
-    /**
-     * @deprecated use {@link #stage}
-     */
-    @Deprecated
-    public void appendUnannounced(AppendRequest request, AppendReceipt receipt) {
-        stage(request, receipt);
-    }
-
-    /**
-     * @deprecated use {@link #stageBatch}
-     */
-    @Deprecated
-    public BatchOutcome appendBatchUnannounced(BatchAppendRequest request) {
-        return stageBatch(request);
-    }
-
-    /**
-     * @deprecated use {@link #publish}
-     */
-    @Deprecated
-    public void announce() {
-        publish();
-    }
-
     @Override
     public void confirm() {
         parts.pipeline.confirmAndShow();

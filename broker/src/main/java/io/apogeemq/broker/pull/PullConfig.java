@@ -27,21 +27,6 @@ public record PullConfig(
     /** Above what clients request, below their default request timeout. */
     public static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
-    /**
-     * @deprecated use {@link #MAX_WAIT}
-     */
-    @Deprecated public static final Duration LONGEST_WAIT = MAX_WAIT;
-
-    /**
-     * @deprecated the memory budget limits waiting pulls
-     */
-    @Deprecated public static final int MAX_PARKED = 100_000;
-
-    /**
-     * @deprecated the memory budget limits waiting pulls
-     */
-    @Deprecated public static final int MOST_PARKED = MAX_PARKED;
-
     public PullConfig {
         requireNonNull(shortPollTime, "shortPollTime");
         requireNonNull(maxWait, "maxWait");
@@ -61,29 +46,5 @@ public record PullConfig(
     public PullConfig withMaxParked(int number) {
         return new PullConfig(
                 maxMessages, maxBytes, longPolling, shortPollTime, maxWait, number, litePull);
-    }
-
-    /**
-     * @deprecated use {@link #maxWait()}
-     */
-    @Deprecated
-    public Duration longestWait() {
-        return maxWait;
-    }
-
-    /**
-     * @deprecated use {@link #maxParked()}
-     */
-    @Deprecated
-    public int mostParked() {
-        return maxParked;
-    }
-
-    /**
-     * @deprecated use {@link #withMaxParked}
-     */
-    @Deprecated
-    public PullConfig withMostParked(int number) {
-        return withMaxParked(number);
     }
 }

@@ -58,18 +58,6 @@ public record RegistrationConfig(
         this(nameServers, period, timeout, firstRetry, lastRetry, "");
     }
 
-    /**
-     * @deprecated use {@link #of}
-     */
-    @Deprecated
-    public RegistrationConfig(List<String> nameServers, Duration period, Duration timeout) {
-        this(of(nameServers, period, timeout));
-    }
-
-    private RegistrationConfig(RegistrationConfig from) {
-        this(from.nameServers, from.period, from.timeout, from.firstRetry, from.lastRetry);
-    }
-
     /** The operator's settings; the period is limited to 10 to 60 seconds. */
     public static RegistrationConfig of(
             List<String> nameServers, Duration period, Duration timeout) {

@@ -2,7 +2,6 @@ package io.apogeemq.broker.send;
 
 import static java.util.Objects.requireNonNull;
 
-import io.apogeemq.store.StoreConfig;
 import java.time.Duration;
 
 /**
@@ -33,41 +32,5 @@ public record SendConfig(
             throw new IllegalArgumentException(
                     "maxMessageBytes '" + maxMessageBytes + "' must be above zero");
         }
-    }
-
-    /**
-     * @deprecated pass the limits of delays, too; this takes the defaults
-     */
-    @Deprecated
-    public SendConfig(
-            String regionId,
-            boolean traceOn,
-            int maxMessageBytes,
-            boolean waitsForFlush,
-            Duration ackTimeout) {
-        this(
-                regionId,
-                traceOn,
-                maxMessageBytes,
-                waitsForFlush,
-                ackTimeout,
-                StoreConfig.DEFAULT_DELAY_LEVELS.size(),
-                Duration.ofDays(3));
-    }
-
-    /**
-     * @deprecated use {@link #waitsForFlush()}
-     */
-    @Deprecated
-    public boolean waitsForDisk() {
-        return waitsForFlush;
-    }
-
-    /**
-     * @deprecated use {@link #ackTimeout()}
-     */
-    @Deprecated
-    public Duration diskTimeout() {
-        return ackTimeout;
     }
 }

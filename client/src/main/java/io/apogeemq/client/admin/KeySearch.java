@@ -21,12 +21,4 @@ public record KeySearch(
             throw new IllegalArgumentException("maxMessages " + maxMessages + " below 1");
         }
     }
-
-    /**
-     * @deprecated use {@link #maxMessages()}
-     */
-    @Deprecated
-    public int mostMessages() {
-        return maxMessages;
-    }
 }

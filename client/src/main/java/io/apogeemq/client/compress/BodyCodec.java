@@ -24,11 +24,6 @@ public final class BodyCodec {
     /** Default limit for decompressed bodies, far above what brokers accept uncompressed. */
     public static final int DEFAULT_MAX_BYTES = 32 * 1024 * 1024;
 
-    /**
-     * @deprecated use {@link #DEFAULT_MAX_BYTES}
-     */
-    @Deprecated public static final int USUAL_MOST_BYTES = DEFAULT_MAX_BYTES;
-
     private BodyCodec() {}
 
     /** Compresses a body. */

@@ -3,7 +3,6 @@ package io.apogeemq.client.consumer;
 import io.apogeemq.client.connection.Durations;
 import io.apogeemq.client.error.ClientConfigException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -80,43 +79,6 @@ public final class ConsumeResult {
         Duration wait = Durations.min(Durations.bounded(delay), MAX_DELAY);
         return new ConsumeResult(
                 "RETRY_AFTER_" + wait, RetrySettings.levelOfAtLeast(wait), 0, Optional.of(wait));
-    }
-
-    /**
-     * @deprecated there are more results than these constants
-     */
-    @Deprecated
-    public static ConsumeResult[] values() {
-        return new ConsumeResult[] {SUCCESS, RETRY_LATER, DEAD_LETTER};
-    }
-
-    /**
-     * @deprecated use the constants
-     */
-    @Deprecated
-    public static ConsumeResult valueOf(String name) {
-        for (ConsumeResult result : values()) {
-            if (name.equals(result.name)) {
-                return result;
-            }
-        }
-        throw new IllegalArgumentException("result '" + name + "' is none of " + List.of(values()));
-    }
-
-    /**
-     * @deprecated use {@link #toString}
-     */
-    @Deprecated
-    public String name() {
-        return name;
-    }
-
-    /**
-     * @deprecated compare with the constants; other results have -1
-     */
-    @Deprecated
-    public int ordinal() {
-        return List.of(values()).indexOf(this);
     }
 
     /** How many messages of a batch of this size are consumed: the first ones. */

@@ -26,12 +26,4 @@ public final class MessageTooLargeException extends InvalidMessageException {
     public long maxBytes() {
         return maxBytes;
     }
-
-    /**
-     * @deprecated use {@link #maxBytes()}
-     */
-    @Deprecated
-    public long mostBytes() {
-        return maxBytes;
-    }
 }

@@ -20,11 +20,6 @@ public final class MessageBatches {
     /** Default batch size: large enough for throughput, far below the limit. */
     public static final int DEFAULT_BYTES = 1024 * 1024;
 
-    /**
-     * @deprecated use {@link #DEFAULT_BYTES}
-     */
-    @Deprecated public static final int USUAL_BYTES = DEFAULT_BYTES;
-
     /** Lengths, flag and checksum of one message in a batch. */
     private static final int FIXED_BYTES = 22;
 

@@ -657,14 +657,6 @@ public final class Producer implements AutoCloseable {
         }
 
         /**
-         * @deprecated use {@link #maxInFlight}
-         */
-        @Deprecated
-        public Builder mostInFlight(int messages, long bytes) {
-            return maxInFlight(messages, bytes);
-        }
-
-        /**
          * How long a message waits for others, to leave in one batch with them; 0. Messages that are
          * sent while earlier ones are under way leave together in any case. A few milliseconds save
          * CPU time of brokers if many producers send a little each.

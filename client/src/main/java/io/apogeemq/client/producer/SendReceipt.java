@@ -45,29 +45,6 @@ public record SendReceipt(
     }
 
     /**
-     * @deprecated pass the recall handle, too
-     */
-    @Deprecated
-    public SendReceipt(
-            SendStatus status,
-            List<String> messageIds,
-            String offsetMessageId,
-            MessageQueue queue,
-            long queueOffset,
-            String transactionId,
-            String regionId) {
-        this(
-                status,
-                messageIds,
-                offsetMessageId,
-                queue,
-                queueOffset,
-                transactionId,
-                regionId,
-                Optional.empty());
-    }
-
-    /**
      * The receipt of one message of a batch.
      *
      * @param places of all its messages; empty if they follow each other

@@ -16,23 +16,9 @@ public interface Assignee {
 
     /**
      * Replaces the queues of each given topic: releases removed queues and takes new ones. Other
-     * topics are unchanged. Must be implemented, unless the deprecated form is.
+     * topics are unchanged.
      *
      * @return false if some queues could not be taken yet and need a retry
      */
-    default boolean assign(Map<String, Set<MessageQueue>> shares) {
-        boolean isComplete = true;
-        for (Map.Entry<String, Set<MessageQueue>> share : shares.entrySet()) {
-            isComplete &= assign(share.getKey(), share.getValue());
-        }
-        return isComplete;
-    }
-
-    /**
-     * @deprecated use {@link #assign(Map)}
-     */
-    @Deprecated
-    default boolean assign(String topic, Set<MessageQueue> queues) {
-        return assign(Map.of(topic, queues));
-    }
+    boolean assign(Map<String, Set<MessageQueue>> shares);
 }

@@ -3,7 +3,6 @@ package io.apogeemq.client.rebalance;
 import io.apogeemq.common.topic.MessageQueue;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The queues and members of a group, as known to one member.
@@ -18,19 +17,7 @@ public interface GroupView {
     /**
      * The client ids of all members, merged from all brokers of these topics, since a restarted
      * broker only knows some. Empty if no broker responds or knows a member; the assignment then
-     * stays unchanged. Must be implemented, unless the deprecated form is.
+     * stays unchanged.
      */
-    default Set<String> members(Set<String> topics) {
-        return topics.stream()
-                .flatMap(topic -> membersOf(topic).stream())
-                .collect(Collectors.toSet());
-    }
-
-    /**
-     * @deprecated use {@link #members}
-     */
-    @Deprecated
-    default List<String> membersOf(String topic) {
-        return List.copyOf(members(Set.of(topic)));
-    }
+    Set<String> members(Set<String> topics);
 }

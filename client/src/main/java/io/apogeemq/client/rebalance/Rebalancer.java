@@ -77,14 +77,6 @@ public final class Rebalancer implements AutoCloseable {
         thread.daemon(!keepsProcess).start();
     }
 
-    /**
-     * @deprecated use {@link #start(boolean)}
-     */
-    @Deprecated
-    public void start() {
-        start(false);
-    }
-
     /** Requests a round as soon as the minimum interval allows. */
     public void request() {
         requested = true;

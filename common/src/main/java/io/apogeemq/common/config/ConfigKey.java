@@ -114,22 +114,6 @@ public final class ConfigKey {
         return builder.build();
     }
 
-    /**
-     * @deprecated use {@link #withoutEffect}; this one refuses any value and says {@code instead}
-     */
-    @Deprecated
-    public static ConfigKey removed(String name, String instead) {
-        return string(name)
-                .means(instead)
-                .checkedBy(
-                        text ->
-                                text.isEmpty()
-                                        ? Optional.empty()
-                                        : Optional.of(
-                                                "no value, the setting was removed: " + instead))
-                .build();
-    }
-
     /** The same setting under another name. */
     public ConfigKey named(String otherName) {
         Builder same = new Builder(otherName, type).range(min, max).checkedBy(check);

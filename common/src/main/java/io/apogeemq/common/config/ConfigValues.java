@@ -105,14 +105,6 @@ public final class ConfigValues {
         return notices.keysWithoutEffect();
     }
 
-    /**
-     * @deprecated use {@link #notice}
-     */
-    @Deprecated
-    public List<String> notices() {
-        return notice().stream().toList();
-    }
-
     /** A problem with the value of a key; the text says what to do. */
     public ConfigProblem problem(ConfigKey key, String text) {
         ConfigSetting setting = setting(key);

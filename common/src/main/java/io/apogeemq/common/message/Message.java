@@ -233,14 +233,6 @@ public final class Message {
             return delay(PropertyKeys.TIMER_DELIVER_MS, time.toEpochMilli());
         }
 
-        /**
-         * @deprecated use {@link #deliverAt}
-         */
-        @Deprecated
-        public Builder deliverAtMillis(long epochMillis) {
-            return deliverAt(Instant.ofEpochMilli(epochMillis));
-        }
-
         private Builder delay(String property, long value) {
             DELAYS.forEach(properties::remove);
             properties.put(property, Long.toString(value));

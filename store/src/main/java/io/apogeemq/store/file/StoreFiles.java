@@ -74,16 +74,6 @@ public interface StoreFiles extends DurableFiles {
     }
 
     /**
-     * Whether the machine is known not to have restarted since it had this {@link #bootId}.
-     *
-     * @deprecated that does not show that unflushed writes have survived; use {@link PageCacheId}
-     */
-    @Deprecated
-    default boolean isSameBoot(String earlier) {
-        return !earlier.isEmpty() && earlier.equals(bootId());
-    }
-
-    /**
      * Locks out other processes, and other stores in this one, until the result is closed.
      *
      * @throws StoreInUse if the lock is taken

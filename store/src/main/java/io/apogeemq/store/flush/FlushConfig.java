@@ -29,15 +29,6 @@ public record FlushConfig(FlushMode mode, Duration interval) {
         }
     }
 
-    /**
-     * @deprecated the last two have no effect: all that is dirty is flushed in each interval
-     */
-    @Deprecated
-    public FlushConfig(
-            FlushMode mode, Duration interval, int leastDirtyBytes, Duration thoroughInterval) {
-        this(mode, interval);
-    }
-
     /** Flushes every 500 ms. */
     public static FlushConfig async() {
         return new FlushConfig(FlushMode.ASYNC_FLUSH, Duration.ofMillis(500));
@@ -50,21 +41,5 @@ public record FlushConfig(FlushMode mode, Duration interval) {
 
     public boolean isSync() {
         return mode == FlushMode.SYNC_FLUSH;
-    }
-
-    /**
-     * @deprecated always 0
-     */
-    @Deprecated
-    public int leastDirtyBytes() {
-        return 0;
-    }
-
-    /**
-     * @deprecated use {@link #interval()}
-     */
-    @Deprecated
-    public Duration thoroughInterval() {
-        return interval;
     }
 }

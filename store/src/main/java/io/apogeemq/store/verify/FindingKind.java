@@ -84,25 +84,6 @@ public enum FindingKind {
             "inspect it with 'mqstore dump'"),
     FOREIGN_FILE(Severity.NOTE, "not a file of the store", "nothing, or delete it");
 
-    // Released names of findings that are reported as one.
-    @Deprecated public static final FindingKind LOG_GAP = LOG_MISSING;
-    @Deprecated public static final FindingKind LOG_SHORT = LOG_MISSING;
-    @Deprecated public static final FindingKind OFFSETS_MISSING = MESSAGE_LOST;
-    @Deprecated public static final FindingKind QUEUE_MISSING = QUEUE_DAMAGED;
-    @Deprecated public static final FindingKind QUEUE_FILES = QUEUE_DAMAGED;
-    @Deprecated public static final FindingKind QUEUE_UNREADABLE = QUEUE_DAMAGED;
-    @Deprecated public static final FindingKind ENTRY_MISSING = QUEUE_DAMAGED;
-    @Deprecated public static final FindingKind ENTRY_WRONG = QUEUE_DAMAGED;
-    @Deprecated public static final FindingKind ENTRY_DAMAGED = QUEUE_DAMAGED;
-    @Deprecated public static final FindingKind ENTRY_ORDER = QUEUE_DAMAGED;
-    @Deprecated public static final FindingKind ENTRY_WITHOUT_RECORD = QUEUE_DAMAGED;
-    @Deprecated public static final FindingKind ENTRY_BEYOND_LOG = QUEUE_DAMAGED;
-    @Deprecated public static final FindingKind QUEUE_AHEAD = QUEUE_BEHIND;
-    @Deprecated public static final FindingKind INDEX_FILE = INDEX_DAMAGED;
-    @Deprecated public static final FindingKind INDEX_ENTRY_MISSING = INDEX_DAMAGED;
-    @Deprecated public static final FindingKind INDEX_ENTRY_WRONG = INDEX_DAMAGED;
-    @Deprecated public static final FindingKind INDEX_CHAIN_WRONG = INDEX_DAMAGED;
-
     private final Severity severity;
     private final String meaning;
     private final String advice;

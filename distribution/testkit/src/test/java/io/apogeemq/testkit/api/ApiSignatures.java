@@ -1,4 +1,4 @@
-package io.apogeemq.rules;
+package io.apogeemq.testkit.api;
 
 import static java.util.stream.Collectors.joining;
 
@@ -8,41 +8,26 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.Type;
-import java.lang.reflect.WildcardType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.jar.JarEntry;
-import java.util.jar.JarFile;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
  * What compiled programs rely on, as text: each type on a line, and below it, indented, its kind,
  * supertypes and members with their erased signatures.
- *
- * <p>The API is what is public in {@code client} and {@code common}, the entry classes of servers and
- * store, {@code ClientTls}, and the values that any of these take or return. The adapters in
- * {@code client.telemetry} load only with the application's libraries, so {@code TelemetryTest} guards them.
  */
 final class ApiSignatures {
     private static final String ROOT = "io.apogeemq.";
     private static final String ABSTRACT = "abstract ";
     private static final String EXTENSIBLE = "extensible";
-    private static final Pattern API =
-            Pattern.compile(
-                    "io/apogeemq/(?!client/telemetry/)((client|common)/.*|(broker|namesrv|store|server)/[^/]*|remoting/tls/ClientTls)\\.class");
-    private static final Pattern VALUE_CLASSES =
-            Pattern.compile(
-                    ".*\\.(remoting\\.protocol\\..*|RemotingCommand|ReadResult|QueueRead|HostAddress)");
     private static final Pattern USUAL_PACKAGES =
             Pattern.compile("^(java\\.([a-z]+\\.)+|io\\.apogeemq\\.)");
     private static final Set<String> OF_EVERY_OBJECT =
@@ -50,27 +35,13 @@ final class ApiSignatures {
 
     private ApiSignatures() {}
 
-    /** Adds a release to the file. Arguments: the file, then our jars, which are on the class path. */
-    public static void main(String[] arguments) throws IOException, ClassNotFoundException {
-        Set<Class<?>> types = new HashSet<>();
-        for (int i = 1; i < arguments.length; i++) {
-            try (JarFile jar = new JarFile(arguments[i])) {
-                for (String name : jar.stream().map(JarEntry::getName).toList()) {
-                    if (API.matcher(name).matches()) {
-                        collect(
-                                load(
-                                        name.substring(ROOT.length(), name.lastIndexOf('.'))
-                                                .replace('/', '.')),
-                                types);
-                    }
-                }
-            }
-        }
-        Path file = Path.of(arguments[0]);
-        Map<String, Set<String>> api = read(file);
+    /** Records the types, without the members that take or return other types of ours. */
+    static void write(Path file, Set<Class<?>> types) throws IOException {
+        Map<String, Set<String>> api = new TreeMap<>();
         for (Class<?> type : types) {
-            api.computeIfAbsent(type.getName().substring(ROOT.length()), name -> new TreeSet<>())
-                    .addAll(of(type));
+            api.put(
+                    type.getName().substring(ROOT.length()),
+                    of(type, met -> !met.getName().startsWith(ROOT) || types.contains(met)));
         }
         List<String> lines = new ArrayList<>();
         api.forEach(
@@ -100,7 +71,7 @@ final class ApiSignatures {
     }
 
     /** The signatures of a type, without the members that it inherits. */
-    static Set<String> of(Class<?> type) {
+    private static Set<String> of(Class<?> type, Predicate<Class<?>> mayBeNamed) {
         Set<String> signatures = new TreeSet<>();
         if (isVisible(type)) {
             signatures.add(type.isInterface() ? "interface" : type.isEnum() ? "enum" : "class");
@@ -110,16 +81,19 @@ final class ApiSignatures {
         }
         parents(type)
                 .filter(ApiSignatures::isVisible)
+                .filter(mayBeNamed)
                 .filter(parent -> !Set.of(Object.class, Record.class, Enum.class).contains(parent))
                 .forEach(parent -> signatures.add("is " + name(parent, type)));
-        members(type).forEach(member -> signatures.add(signature(member, type)));
+        members(type)
+                .filter(member -> typesOf(member).allMatch(mayBeNamed))
+                .forEach(member -> signatures.add(signature(member, type)));
         signatures.removeAll(OF_EVERY_OBJECT);
         return signatures;
     }
 
     /** How the type breaks programs that were compiled against these signatures. */
     static List<String> breaks(Class<?> type, Set<String> released) {
-        Set<String> offered = of(type);
+        Set<String> offered = of(type, any -> true);
         parents(type).forEach(parent -> inherit(parent, type, offered));
         List<String> breaks = new ArrayList<>();
         for (String signature : released) {
@@ -128,7 +102,7 @@ final class ApiSignatures {
                 breaks.add("lost " + signature);
             }
         }
-        for (String signature : of(type)) {
+        for (String signature : of(type, any -> true)) {
             if (released.contains(EXTENSIBLE)
                     && signature.startsWith(ABSTRACT)
                     && !released.contains(signature)) {
@@ -146,48 +120,14 @@ final class ApiSignatures {
         parents(parent).forEach(next -> inherit(next, heir, offered));
     }
 
-    /** Adds the type, and those of ours that a program meets through it. */
-    static void collect(Class<?> type, Set<Class<?>> types) {
-        if (isVisible(type) && types.add(type)) {
-            members(type).flatMap(ApiSignatures::typesOf).forEach(met -> collectValues(met, types));
-            if (type.isSealed()) {
-                Stream.of(type.getPermittedSubclasses()).forEach(each -> collect(each, types));
-            }
-        }
-    }
-
-    private static Stream<Type> typesOf(Member member) {
+    private static Stream<Class<?>> typesOf(Member member) {
         if (member instanceof Field field) {
-            return Stream.of(field.getGenericType());
+            return Stream.of(field.getType());
         }
-        Stream<Type> taken = Stream.of(((Executable) member).getGenericParameterTypes());
+        Stream<Class<?>> taken = Stream.of(((Executable) member).getParameterTypes());
         return member instanceof Method method
-                ? Stream.concat(taken, Stream.of(method.getGenericReturnType()))
+                ? Stream.concat(taken, Stream.of(method.getReturnType()))
                 : taken;
-    }
-
-    private static void collectValues(Type met, Set<Class<?>> types) {
-        if (met instanceof ParameterizedType generic) {
-            collectValues(generic.getRawType(), types);
-            Stream.of(generic.getActualTypeArguments()).forEach(each -> collectValues(each, types));
-        } else if (met instanceof WildcardType wildcard) {
-            Stream.of(wildcard.getUpperBounds(), wildcard.getLowerBounds())
-                    .flatMap(Stream::of)
-                    .forEach(bound -> collectValues(bound, types));
-        } else if (met instanceof Class<?> type && type.isArray()) {
-            collectValues(type.getComponentType(), types);
-        } else if (met instanceof Class<?> type && isValue(type)) {
-            collect(type, types);
-        }
-    }
-
-    /** The parts of a server that its entry class hands to other modules are no API. */
-    private static boolean isValue(Class<?> type) {
-        return type.getName().startsWith(ROOT)
-                && (type.isRecord()
-                        || type.isEnum()
-                        || type.isSealed()
-                        || VALUE_CLASSES.matcher(type.getName()).matches());
     }
 
     private static boolean isVisible(Class<?> type) {

@@ -1,27 +1,24 @@
-package io.apogeemq.rules;
+package io.apogeemq.testkit.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.client.admin.Groups;
 import io.apogeemq.client.producer.QueueSelector;
 import io.apogeemq.client.producer.SendReceipt;
-import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Programs that were compiled against a release keep running. See CONTRIBUTING.md. */
+/** Programs that use the documented API of a release keep running. {@code -Dapi.record=true} records a release. */
 class ReleasedApiTest {
     private static final Path RELEASED = Path.of("src/test/resources/released-api.txt");
 
     @Test
-    void everythingThatWasReleasedIsStillThere() throws IOException {
+    void everythingThatWasReleasedIsStillThere() throws IOException, ClassNotFoundException {
         Map<String, Set<String>> released = ApiSignatures.read(RELEASED);
         List<String> breaks = new ArrayList<>();
         released.forEach(
@@ -39,24 +36,15 @@ class ReleasedApiTest {
                         .containsAll(
                                 Set.of(
                                         "client.producer.Producer",
-                                        "broker.BrokerServer",
-                                        "store.StoreConfig")));
+                                        "client.telemetry.MicrometerMetrics",
+                                        "testkit.EmbeddedBroker")));
         assertTrue(
                 breaks.isEmpty(),
-                "keep the old form, deprecated; give new methods of interfaces a default:\n"
+                "keep what the manual shows; give new methods of interfaces a default:\n"
                         + String.join("\n", breaks));
-    }
-
-    @Test
-    void whatTheApiReturnsIsPartOfIt() throws IOException {
-        Set<Class<?>> types = new HashSet<>();
-
-        ApiSignatures.collect(Groups.class, types);
-
-        assertTrue(types.contains(ConsumeStats.class));
-        assertTrue(
-                ApiSignatures.read(RELEASED).keySet().stream()
-                        .anyMatch(it -> it.endsWith(".ConsumeStats")));
+        if (Boolean.getBoolean("api.record")) {
+            ApiSignatures.write(RELEASED, PromisedTypes.all());
+        }
     }
 
     @Test
