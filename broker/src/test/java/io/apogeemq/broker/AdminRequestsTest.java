@@ -258,7 +258,7 @@ class AdminRequestsTest {
 
         Answer answer = broker.call(RecordedFrames.request("107-admin-consume-stats"));
 
-        var rows = ConsumeStats.fromJson(answer.body()).offsetTable();
+        var rows = WireJson.read(answer.body(), ConsumeStats.class).offsetTable();
         var first = rows.get(new MessageQueue("HoldTopic", "brk-a", 0));
         assertEquals(3, first.brokerOffset());
         assertEquals(2, first.consumerOffset());
@@ -298,7 +298,7 @@ class AdminRequestsTest {
                 broker.call(
                         RequestCode.GET_CONSUME_STATS,
                         new GetConsumeStatsRequestHeader(group, "T", ""));
-        return ConsumeStats.fromJson(answer.body())
+        return WireJson.read(answer.body(), ConsumeStats.class)
                 .offsetTable()
                 .get(new MessageQueue("T", "brk-a", 0));
     }

@@ -13,6 +13,7 @@ import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ResumeCheckHalfMessageRequestHeader;
 import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
 import io.apogeemq.remoting.protocol.heartbeat.ProducerData;
@@ -115,9 +116,10 @@ final class Appends {
         await().atMost(Duration.ofSeconds(60))
                 .until(
                         () ->
-                                RedriveList.fromJson(
+                                WireJson.read(
                                         broker.call(RequestCode.REDRIVE_DEAD_LETTERS, status)
-                                                .body()),
+                                                .body(),
+                                        RedriveList.class),
                         all -> all.redrives().stream().noneMatch(RedriveStatus::isRunning));
     }
 

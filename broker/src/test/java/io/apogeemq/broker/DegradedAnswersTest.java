@@ -16,6 +16,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.ListTransactionsRequestHeader;
@@ -277,7 +278,7 @@ class DegradedAnswersTest {
         Answer listed =
                 broker.call(
                         RequestCode.LIST_TRANSACTIONS, new ListTransactionsRequestHeader(0, 10));
-        return OpenTransactionList.fromJson(listed.body()).transactions().stream()
+        return WireJson.read(listed.body(), OpenTransactionList.class).transactions().stream()
                 .filter(open -> open.producerGroup().equals(group))
                 .count();
     }

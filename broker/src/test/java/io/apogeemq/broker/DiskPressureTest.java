@@ -11,6 +11,7 @@ import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.retry.ConsumerSendMsgBackRequestHeader;
@@ -101,11 +102,12 @@ class DiskPressureTest {
 
         assertEquals(0, broker.maxOffset("Orders", 0));
         WaitingTimerList listed =
-                WaitingTimerList.fromJson(
+                WireJson.read(
                         broker.call(
                                         RequestCode.LIST_TIMERS,
                                         new ListTimersRequestHeader("", 0, 100))
-                                .body());
+                                .body(),
+                        WaitingTimerList.class);
         assertEquals(
                 List.of("level", "near", "far"),
                 listed.timers().stream().map(WaitingTimer::msgId).toList());
@@ -146,7 +148,8 @@ class DiskPressureTest {
         Answer open =
                 broker.call(
                         RequestCode.LIST_TRANSACTIONS, new ListTransactionsRequestHeader(0, 10));
-        assertEquals(1, OpenTransactionList.fromJson(open.body()).transactions().size());
+        assertEquals(
+                1, WireJson.read(open.body(), OpenTransactionList.class).transactions().size());
     }
 
     @Test
@@ -165,7 +168,8 @@ class DiskPressureTest {
         Answer open =
                 broker.call(
                         RequestCode.LIST_TRANSACTIONS, new ListTransactionsRequestHeader(0, 10));
-        assertEquals(1, OpenTransactionList.fromJson(open.body()).transactions().size());
+        assertEquals(
+                1, WireJson.read(open.body(), OpenTransactionList.class).transactions().size());
     }
 
     @Test

@@ -75,6 +75,10 @@ class WireNamesTest {
     private static void describe(Class<?> type, Set<String> lines) {
         String record = type.getName().substring(type.getPackageName().length() + 1);
         for (WireField field : RecordShape.of(type).fields()) {
+            if (field.isInline()) {
+                describe(field.type(), lines);
+                continue;
+            }
             lines.add(
                     record
                             + " "

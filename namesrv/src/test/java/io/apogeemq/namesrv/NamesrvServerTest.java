@@ -378,7 +378,7 @@ class NamesrvServerTest {
 
         assertEquals("false", same.fields().get("changed"));
         assertEquals("true", other.fields().get("changed"));
-        assertEquals(new DataVersion(0, 1_000, 7), DataVersion.fromJson(other.body()));
+        assertEquals(new DataVersion(0, 1_000, 7), WireJson.read(other.body(), DataVersion.class));
         assertEquals("true", unknown.fields().get("changed"));
         assertEquals(0, unknown.body().length);
     }

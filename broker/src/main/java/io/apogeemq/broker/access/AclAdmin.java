@@ -9,6 +9,7 @@ import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.User;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.user.AclInfo;
 import io.apogeemq.remoting.protocol.user.AclRequestHeader;
 import io.apogeemq.remoting.protocol.user.ListAclsRequestHeader;
@@ -38,7 +39,7 @@ final class AclAdmin {
         if (request.body().readableBytes() > MAX_BODY_BYTES) {
             throw invalid("an ACL has at most " + (MAX_BODY_BYTES >> 20) + " MiB");
         }
-        AclInfo acl = AclInfo.fromJson(request.bodyBytes());
+        AclInfo acl = WireJson.read(request.bodyBytes(), AclInfo.class);
         if (!acl.subject().isEmpty() && !acl.username().equals(name)) {
             throw invalid("the header names user '" + name + "', and the body another one");
         }

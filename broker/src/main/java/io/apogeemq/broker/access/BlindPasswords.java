@@ -45,7 +45,7 @@ final class BlindPasswords {
 
     /** COMPARE_PASSWORDS (30114). */
     void serve(RemotingCommand request, Reply reply) {
-        reply.succeedWith(answer(PasswordComparison.fromJson(request.bodyBytes())));
+        reply.succeedWith(answer(WireJson.read(request.bodyBytes(), PasswordComparison.class)));
     }
 
     private PasswordComparison answer(PasswordComparison asked) {

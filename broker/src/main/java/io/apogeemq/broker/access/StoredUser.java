@@ -27,7 +27,7 @@ record StoredUser(
                 in.arrayOrEmpty("sealed").toStrings(),
                 UserType.parse(in.requireString("userType")),
                 in.booleanOr("enabled", false),
-                AclInfo.read(in.objectOrEmpty("acl")).rules());
+                in.objectOrEmpty("acl").as(AclInfo.class).rules());
     }
 
     StoredUser withSealed(List<String> other) {

@@ -193,7 +193,7 @@ final class UserAdmin {
 
     /** Lets a super user find out whether setting a password would change it. */
     private static boolean offersPasswordOf(User user, byte[] body) {
-        String password = body.length == 0 ? "" : UserInfo.fromJson(body).password();
+        String password = body.length == 0 ? "" : WireJson.read(body, UserInfo.class).password();
         return !password.isEmpty() && user.secrets().contains(Secret.of(password));
     }
 
@@ -252,7 +252,7 @@ final class UserAdmin {
     }
 
     private static UserInfo bodyOf(RemotingCommand request, String name, Reply reply) {
-        UserInfo user = UserInfo.fromJson(request.bodyBytes());
+        UserInfo user = WireJson.read(request.bodyBytes(), UserInfo.class);
         if (!user.username().isEmpty() && !user.username().equals(name)) {
             throw invalid("the header names user '" + name + "', and the body another one");
         }

@@ -121,7 +121,7 @@ final class ArchiveAdmin {
     }
 
     void change(RemotingCommand request, Reply reply) {
-        var header = ArchiveChangeHeader.read(request.fields());
+        var header = request.fields().as(ArchiveChangeHeader.class);
         core.state().confirmations().requireReplicas();
         if (!tryLock()) {
             throw new RequestRefused(

@@ -1,8 +1,7 @@
 package io.apogeemq.broker.copier;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.copyjob.ClosedLetters;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
@@ -22,14 +21,14 @@ import java.util.List;
  */
 public record JobProgress(
         State state,
-        boolean isFollowing,
+        @Wire.Name("following") boolean isFollowing,
         List<QueueProgress> queues,
         long copiesFrom,
-        long skipped,
-        String problem,
-        long endedMillis,
-        ClosedLetters closed)
-        implements JsonBody {
+        @Wire.Default long skipped,
+        @Wire.Default String problem,
+        @Wire.Default long endedMillis,
+        @Wire.Inline ClosedLetters closed)
+        implements BoundBody {
 
     /** The job made no copy after this progress. */
     static final long ALL_COUNTED = Long.MAX_VALUE;
@@ -86,30 +85,5 @@ public record JobProgress(
                             isOpen ? CopyRange.OPEN : queue.endOffset()));
         }
         return ranges;
-    }
-
-    static JobProgress read(JsonObject in) {
-        return new JobProgress(
-                State.named(in.requireString("state")),
-                in.booleanOr("following", false),
-                in.arrayOrEmpty("queues").toObjects(QueueProgress::read),
-                in.requireLong("copiesFrom"),
-                in.longOr("skipped", 0),
-                in.stringOr("problem", ""),
-                in.longOr("endedMillis", 0),
-                ClosedLetters.readMembers(in));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        closed.writeMembers(out.beginObject())
-                .member("copiesFrom", copiesFrom)
-                .member("endedMillis", endedMillis)
-                .member("following", isFollowing)
-                .member("problem", problem)
-                .objects("queues", queues)
-                .member("skipped", skipped)
-                .member("state", state.name())
-                .endObject();
     }
 }

@@ -151,7 +151,7 @@ public final class JobTable extends StateTable {
                                 : old.progress();
                 jobs.put(name, new Job(spec, progress, ""));
             } else if (key.startsWith(PROGRESS)) {
-                JobProgress progress = JobProgress.read(WireJson.object(entry.value()));
+                JobProgress progress = WireJson.read(entry.value(), JobProgress.class);
                 jobs.computeIfPresent(name, (same, old) -> new Job(old.spec(), progress, ""));
             }
         }
@@ -178,7 +178,7 @@ public final class JobTable extends StateTable {
             JobSpec spec = row.requireObject("spec").as(JobSpec.class);
             restored.put(
                     spec.name(),
-                    new Job(spec, JobProgress.read(row.requireObject("progress")), ""));
+                    new Job(spec, row.requireObject("progress").as(JobProgress.class), ""));
         }
         jobs = restored;
     }

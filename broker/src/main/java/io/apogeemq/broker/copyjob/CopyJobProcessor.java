@@ -22,6 +22,7 @@ import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobRequestHeader;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
@@ -72,18 +73,18 @@ final class CopyJobProcessor implements RequestProcessor {
                 return;
             }
             case SIZE -> {
-                long bytes = size(CopyOrder.fromJson(request.bodyBytes()));
+                long bytes = size(WireJson.read(request.bodyBytes(), CopyOrder.class));
                 reply.succeed(new CopySizeHeader(bytes));
                 return;
             }
             case CHECK -> {
                 check(
-                        CopyOrder.fromJson(request.bodyBytes()),
+                        WireJson.read(request.bodyBytes(), CopyOrder.class),
                         request.fields().as(CopySizeHeader.class));
                 reply.succeed(CommandHeader.EMPTY);
                 return;
             }
-            case START -> name = start(CopyOrder.fromJson(request.bodyBytes()));
+            case START -> name = start(WireJson.read(request.bodyBytes(), CopyOrder.class));
             case FINISH -> engine.tell(name, JobSpec.Wish.FINISH);
             case STOP -> engine.tell(name, JobSpec.Wish.STOP);
             case FORGET ->
@@ -144,7 +145,7 @@ final class CopyJobProcessor implements RequestProcessor {
 
     private static void requireTopics(RemotingCommand request, Rights rights) {
         if (request.fields().as(CopyJobRequestHeader.class).action().equals(START)) {
-            CopyOrder order = CopyOrder.fromJson(request.bodyBytes());
+            CopyOrder order = WireJson.read(request.bodyBytes(), CopyOrder.class);
             rights.requireTopic(order.sourceTopic(), Rights.SUB);
             rights.requireTopic(order.targetTopic(), Rights.PUB);
             PopRetries.requireAllPopped(order.sourceTopic(), rights);

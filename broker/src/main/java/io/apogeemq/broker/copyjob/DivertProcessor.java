@@ -25,6 +25,7 @@ import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.CopyJobList;
 import io.apogeemq.remoting.protocol.copyjob.CopyOrder;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
@@ -51,7 +52,7 @@ final class DivertProcessor implements RequestProcessor {
             Permission.changing(
                     "Update on both groups, Sub on the topic, and Pub on the target",
                     (request, rights) -> {
-                        DivertOrder order = DivertOrder.fromJson(request.bodyBytes());
+                        DivertOrder order = WireJson.read(request.bodyBytes(), DivertOrder.class);
                         rights.requireGroup(order.group(), List.of(UPDATE));
                         rights.requireGroup(order.targetGroup(), List.of(UPDATE));
                         rights.requireTopic(order.topic(), Rights.SUB);
@@ -80,7 +81,7 @@ final class DivertProcessor implements RequestProcessor {
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
-        DivertOrder order = DivertOrder.fromJson(request.bodyBytes());
+        DivertOrder order = WireJson.read(request.bodyBytes(), DivertOrder.class);
         state.confirmations().requireReplicas();
         Optional<Job> existing = engine.find(order.jobName());
         CopyOrder planned =

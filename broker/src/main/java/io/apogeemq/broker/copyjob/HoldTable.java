@@ -5,6 +5,7 @@ import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.store.MessageReads;
 import java.util.List;
@@ -66,7 +67,7 @@ final class HoldTable extends StateTable {
 
     @Override
     public void apply(List<StateEntry> entries, long endOffset) {
-        entries.forEach(it -> it.applyTo(holds, CopyHold::fromJson));
+        entries.forEach(it -> it.applyTo(holds, body -> WireJson.read(body, CopyHold.class)));
     }
 
     @Override
@@ -79,7 +80,7 @@ final class HoldTable extends StateTable {
     public void restore(JsonObject snapshot) {
         Map<String, CopyHold> restored = new ConcurrentSkipListMap<>();
         snapshot.arrayOrEmpty("holds")
-                .toObjects(CopyHold::read)
+                .toObjects(CopyHold.class)
                 .forEach(hold -> restored.put(key(hold), hold));
         holds = restored;
     }

@@ -10,6 +10,7 @@ import io.apogeemq.broker.state.StateFeature;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.CopyHold;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.copyjob.QueueBounds;
@@ -69,7 +70,7 @@ final class SourceProcessor {
     }
 
     void hold(RemotingCommand request, Reply reply) {
-        CopyHold hold = CopyHold.fromJson(request.bodyBytes());
+        CopyHold hold = WireJson.read(request.bodyBytes(), CopyHold.class);
         rules.check(hold);
         boolean mustConfirm =
                 hold.confirmed()

@@ -58,7 +58,7 @@ public final class TimerAdmin {
     }
 
     public void list(RemotingCommand request, Reply reply) {
-        ListTimersRequestHeader asked = ListTimersRequestHeader.read(request.fields());
+        ListTimersRequestHeader asked = request.fields().as(ListTimersRequestHeader.class);
         reply.succeedWith(find(asked, reply.rights()));
     }
 

@@ -134,8 +134,7 @@ public final class AskedSubscriptions {
                             if (answer.isSuccess()) {
                                 keep(
                                         group,
-                                        ConsumerRunningInfo.fromJson(answer.body())
-                                                .subscriptionSet(),
+                                        answer.bodyAs(ConsumerRunningInfo.class).subscriptionSet(),
                                         reply);
                             } else if (ids.size() > 1 && !answer.isUnsupported()) {
                                 ask(group, ids.subList(1, ids.size()), reply);

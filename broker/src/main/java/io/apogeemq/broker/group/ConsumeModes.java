@@ -4,6 +4,7 @@ import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateTable;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.pop.RequestModes;
 import java.util.HashMap;
@@ -84,7 +85,7 @@ public final class ConsumeModes extends StateTable {
 
     @Override
     public void apply(List<StateEntry> entries, long endOffset) {
-        entries.forEach(it -> it.applyTo(modes, RequestMode::fromJson));
+        entries.forEach(it -> it.applyTo(modes, body -> WireJson.read(body, RequestMode.class)));
     }
 
     @Override
@@ -95,7 +96,7 @@ public final class ConsumeModes extends StateTable {
     @Override
     public void restore(JsonObject snapshot) {
         Map<String, RequestMode> read = new HashMap<>();
-        RequestModes.read(snapshot).all().forEach(mode -> read.put(key(mode), mode));
+        snapshot.as(RequestModes.class).all().forEach(mode -> read.put(key(mode), mode));
         modes.putAll(read);
         modes.keySet().retainAll(read.keySet());
     }

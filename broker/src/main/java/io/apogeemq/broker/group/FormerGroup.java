@@ -122,8 +122,7 @@ final class FormerGroup {
                             it ->
                                     !it.isSuccess()
                                             || lacksQueues(
-                                                    member,
-                                                    ConsumerRunningInfo.fromJson(it.body())))
+                                                    member, it.bodyAs(ConsumerRunningInfo.class)))
                     .exceptionally(
                             unusable -> true) // without queues, the C++ client writes no valid JSON
                     .thenAccept(lacks -> needsQueues.replace(id, lacks));

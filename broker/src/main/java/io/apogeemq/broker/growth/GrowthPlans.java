@@ -13,6 +13,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.HeaderFields;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan.Intake;
 import io.apogeemq.remoting.protocol.growth.GrowthPlanList;
@@ -154,7 +155,7 @@ final class GrowthPlans extends StateTable implements TopicDependent {
                 topics.graces().end(entry.key()); // what the plan has closed stays so
                 Optional.ofNullable(byTopic.remove(entry.key())).ifPresent(this::remember);
             } else {
-                byTopic.put(entry.key(), GrowthPlan.fromJson(entry.value()));
+                byTopic.put(entry.key(), WireJson.read(entry.value(), GrowthPlan.class));
             }
         }
         applyIntake();
@@ -180,7 +181,7 @@ final class GrowthPlans extends StateTable implements TopicDependent {
     @Override
     public void restore(JsonObject snapshot) {
         List<GrowthPlan> read = snapshot.as(GrowthPlanList.class).plans();
-        List<GrowthPlan> over = snapshot.arrayOrEmpty("ended").toObjects(GrowthPlan::read);
+        List<GrowthPlan> over = snapshot.arrayOrEmpty("ended").toObjects(GrowthPlan.class);
         ended.clear();
         ended.addAll(over);
         byTopic.clear();

@@ -16,6 +16,7 @@ import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.growth.GroupOffsets;
 import io.apogeemq.remoting.protocol.growth.GrowthPlan;
@@ -113,7 +114,7 @@ final class StepProcessor {
     }
 
     void record(RemotingCommand request, Reply reply) {
-        GrowthStep step = GrowthStep.fromJson(request.bodyBytes());
+        GrowthStep step = WireJson.read(request.bodyBytes(), GrowthStep.class);
         GrowthPlan plan = step.plan();
         requireValid(plan);
         state.confirmations().requireReplicas();

@@ -47,7 +47,7 @@ final class ChannelList implements RequestProcessor {
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
-        var asked = ListLiteTopicsHeader.read(request.fields());
+        var asked = request.fields().as(ListLiteTopicsHeader.class);
         if (asked.limit() < 1 || asked.limit() > ListLiteTopicsHeader.MAX_LIMIT) {
             throw RequestRefused.invalid(
                     "limit '"

@@ -121,7 +121,7 @@ public final class OffsetReset {
     }
 
     private ResetPlan planReset(RemotingCommand request) {
-        var header = ResetOffsetRequestHeader.read(request.fields());
+        var header = request.fields().as(ResetOffsetRequestHeader.class);
         TopicConfig topic = requireTopic(header.topic());
         requireGroup(header.group());
         progress.of(header.group(), header.topic()).requireMovable();
@@ -189,7 +189,7 @@ public final class OffsetReset {
 
     /** Queues in which the source has no offset are left as they are. */
     private ResetPlan planClone(RemotingCommand request) {
-        var header = CloneGroupOffsetRequestHeader.read(request.fields());
+        var header = request.fields().as(CloneGroupOffsetRequestHeader.class);
         requireSource(header);
         if (!groups.mayCreate(header.destGroup())) {
             requireGroup(header.destGroup());

@@ -78,7 +78,7 @@ final class QueueAdmin {
 
     /** Handles QUERY_CONSUME_QUEUE (321). An index outside the queue gets its bounds and no entries. */
     void entries(RemotingCommand request, Reply reply) {
-        var header = QueryConsumeQueueRequestHeader.read(request.fields());
+        var header = request.fields().as(QueryConsumeQueueRequestHeader.class);
         String topic = header.topic();
         if (header.count() < 1 || header.count() > ConsumeQueueEntries.MAX_ENTRIES) {
             reply.fail(

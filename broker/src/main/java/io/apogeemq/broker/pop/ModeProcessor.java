@@ -10,6 +10,7 @@ import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
 import io.apogeemq.remoting.protocol.pop.TopicMark;
@@ -51,7 +52,7 @@ final class ModeProcessor implements RequestProcessor {
 
     @Override
     public void process(RemotingCommand request, Reply reply) {
-        set(RequestMode.fromJson(request.bodyBytes()), false, reply);
+        set(WireJson.read(request.bodyBytes(), RequestMode.class), false, reply);
         state.confirmations().answer(reply);
     }
 

@@ -42,6 +42,7 @@ import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import io.apogeemq.remoting.protocol.pop.BatchAckBody;
 import io.apogeemq.remoting.protocol.pop.RequestMode;
@@ -87,7 +88,7 @@ public final class PopFeature {
             Permission.changing(
                     "Update on the group",
                     (request, rights) -> {
-                        RequestMode mode = RequestMode.fromJson(request.bodyBytes());
+                        RequestMode mode = WireJson.read(request.bodyBytes(), RequestMode.class);
                         rights.note("topic", mode.topic());
                         rights.note("mode", mode.mode().name());
                         rights.requireGroup(mode.consumerGroup(), List.of(UPDATE));

@@ -244,7 +244,8 @@ final class Switchover {
                 .thenApply(
                         answer ->
                                 answer.isSuccess()
-                                        ? ConsumerRunningInfo.fromJson(answer.body())
+                                        ? answer
+                                                .bodyAs(ConsumerRunningInfo.class)
                                                 .subscriptionSet()
                                                 .stream()
                                                 .map(SubscriptionData::topic)

@@ -2,6 +2,8 @@ package io.apogeemq.broker.reconfigure;
 
 import io.apogeemq.broker.state.StateEntry;
 import io.apogeemq.broker.state.StateTable;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.JsonOut;
@@ -27,25 +29,9 @@ public final class SettingsTable extends StateTable {
      * @param changes how often the key was changed, which tells a repeated change from the one before
      * @param keepsLonger whether a member with a longer retention keeps that, since no operator has agreed to a shorter one
      */
-    public record Row(Optional<String> value, long changes, boolean keepsLonger)
-            implements JsonBody {
-        private static Row read(JsonObject in) {
-            return new Row(
-                    in.has("value") ? Optional.of(in.requireString("value")) : Optional.empty(),
-                    in.requireLong("changes"),
-                    in.booleanOr("keepsLonger", false));
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject().member("changes", changes);
-            value.ifPresent(it -> out.member("value", it));
-            if (keepsLonger) {
-                out.member("keepsLonger", true);
-            }
-            out.endObject();
-        }
-    }
+    @Wire.InOrder
+    public record Row(long changes, Optional<String> value, @Wire.Sparse boolean keepsLonger)
+            implements BoundBody {}
 
     private volatile Map<String, Row> rows = Map.of(); // replaced as a whole
 
@@ -56,7 +42,7 @@ public final class SettingsTable extends StateTable {
     /** The rows in a file of this table, by {@link #keyOf}. */
     public static Map<String, Row> read(JsonObject file) {
         return file.requireObject(ROWS)
-                .toMap(key -> key.asString(), row -> Row.read(row.asObject()));
+                .toMap(key -> key.asString(), row -> row.asObject().as(Row.class));
     }
 
     static JsonBody fileOf(Map<String, Row> rows) {
@@ -74,13 +60,13 @@ public final class SettingsTable extends StateTable {
 
     StateEntry entry(String key, Optional<String> value, boolean keepsLonger) {
         long changes = rows.containsKey(key) ? rows.get(key).changes() : 0;
-        return new StateEntry(name(), key, new Row(value, changes + 1, keepsLonger).toJson());
+        return new StateEntry(name(), key, new Row(changes + 1, value, keepsLonger).toJson());
     }
 
     @Override
     public void apply(List<StateEntry> entries, long endOffset) {
         Map<String, Row> next = new TreeMap<>(rows);
-        entries.forEach(it -> next.put(it.key(), Row.read(WireJson.object(it.value()))));
+        entries.forEach(it -> next.put(it.key(), WireJson.read(it.value(), Row.class)));
         rows = next;
     }
 

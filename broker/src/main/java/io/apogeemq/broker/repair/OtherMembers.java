@@ -9,6 +9,7 @@ import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.ReadLogResponseHeader;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
@@ -154,7 +155,7 @@ public final class OtherMembers implements LogCopies {
 
     private static boolean isStandby(String address, BrokerCalls calls) {
         try {
-            return SiteStatus.fromJson(calls.body(address, RequestCode.GET_SITE_STATUS))
+            return WireJson.read(calls.body(address, RequestCode.GET_SITE_STATUS), SiteStatus.class)
                     .isStandby();
         } catch (IOException | RuntimeException e) { // another process may answer anything
             log.warn(

@@ -14,6 +14,7 @@ import io.apogeemq.remoting.code.Remarks;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Link;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.replica.AttachReplicaRequestHeader;
@@ -200,7 +201,7 @@ final class MasterLink implements AutoCloseable {
         }
         // Epochs can repeat, so only a shared record proves that this log comes from that choice.
         return master.forcedEpoch() == 0
-                || BrokerEpochs.fromJson(masterEpochs).epochs().stream()
+                || WireJson.read(masterEpochs, BrokerEpochs.class).epochs().stream()
                         .anyMatch(
                                 it ->
                                         it.number() >= master.forcedEpoch()
@@ -231,7 +232,7 @@ final class MasterLink implements AutoCloseable {
     LogReceiver connect(LogComparison.Result.Follow admitted) throws IOException {
         if (epochs.isPresent() && isMasterOurs) {
             epochs.get().setColdStart(coldStart);
-            epochs.get().copy(BrokerEpochs.fromJson(masterEpochs));
+            epochs.get().copy(WireJson.read(masterEpochs, BrokerEpochs.class));
         }
         if (cutAt >= 0) {
             new RecentCut(store).mark(cutAt);

@@ -74,7 +74,8 @@ final class PeerTables {
             if (stats.isEmpty()) {
                 continue; // deleted meanwhile
             }
-            for (var queue : TopicStatsTable.fromJson(stats.get()).offsetTable().entrySet()) {
+            for (var queue :
+                    WireJson.read(stats.get(), TopicStatsTable.class).offsetTable().entrySet()) {
                 long next = queue.getValue().maxOffset();
                 // 4.x leaves minOffset where it was, but has no time for the last message.
                 boolean isExpired =

@@ -13,6 +13,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;
 import java.io.IOException;
@@ -173,7 +174,8 @@ public final class Seeding {
                         .master()
                         .orElseThrow(() -> new IOException("that set has no master"))
                         .address();
-        SiteStatus status = SiteStatus.fromJson(calls.body(master, RequestCode.GET_SITE_STATUS));
+        SiteStatus status =
+                WireJson.read(calls.body(master, RequestCode.GET_SITE_STATUS), SiteStatus.class);
         if (host.isMaster() && !status.isStandby()) {
             List<StateEntry> entries = new ArrayList<>(fetch(calls, master));
             entries.add(table.entry(model));

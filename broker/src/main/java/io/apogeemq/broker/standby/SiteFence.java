@@ -5,6 +5,7 @@ import io.apogeemq.broker.replication.Standbys;
 import io.apogeemq.broker.site.Site;
 import io.apogeemq.broker.site.SiteChanges;
 import io.apogeemq.remoting.command.CommandHeader;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.StatusKeys;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.remoting.protocol.replica.SiteSwitch;
@@ -113,7 +114,8 @@ public final class SiteFence {
             String address = other.master().address();
             other.requireSameCluster(address);
             SiteStatus status =
-                    SiteStatus.fromJson(other.status(address, CommandHeader.EMPTY).body());
+                    WireJson.read(
+                            other.status(address, CommandHeader.EMPTY).body(), SiteStatus.class);
             seen =
                     "'"
                             + address

@@ -94,7 +94,7 @@ final class StandbyWatch {
         if (keyed.isPresent() && !answer.fields().has(EQUAL_FIELD)) {
             answer = active.status(address, digest.plain());
         }
-        SiteStatus other = SiteStatus.fromJson(answer.body());
+        SiteStatus other = answer.bodyAs(SiteStatus.class);
         isAccessEqual = answer.fields().booleanOr(EQUAL_FIELD, true);
         masterEnd = other.logEnd();
         return other;

@@ -114,7 +114,7 @@ final class PassedChecks {
     /** Handles PASS_CHECK. */
     static void sendForMaster(ProducerGroups producers, RemotingCommand request, Reply master) {
         HeaderFields fields = request.fields();
-        var header = CheckTransactionStateRequestHeader.read(fields);
+        var header = fields.as(CheckTransactionStateRequestHeader.class);
         var bornHost =
                 new InetSocketAddress(
                         IpAddress.parse(fields.stringOr(BORN_ADDRESS, "0.0.0.0")).toInetAddress(),

@@ -126,9 +126,10 @@ class UserRequestsTest {
 
         assertEquals(NO_PERMISSION, send(ALICE));
         assertTrue(
-                UserInfo.fromJson(
+                WireJson.read(
                                 call(rescue, AUTH_GET_USER, new UserRequestHeader("alice"), "")
-                                        .body())
+                                        .body(),
+                                UserInfo.class)
                         .isLocked());
         assertTrue(
                 text(call(rescue, GET_BROKER_RUNTIME_INFO, CommandHeader.EMPTY, ""))
@@ -172,7 +173,7 @@ class UserRequestsTest {
         assertEquals(SUCCESS, send(ALICE));
         assertEquals(
                 1,
-                AclInfo.fromJson(call(ROOT, AUTH_GET_ACL, subject("alice"), "").body())
+                WireJson.read(call(ROOT, AUTH_GET_ACL, subject("alice"), "").body(), AclInfo.class)
                         .rules()
                         .size());
     }

@@ -9,6 +9,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.timer.ListTimersRequestHeader;
 import io.apogeemq.remoting.protocol.timer.WaitingTimer;
 import io.apogeemq.remoting.protocol.timer.WaitingTimerList;
@@ -66,6 +67,8 @@ class TimerProgressTest {
     private static List<String> waiting(BrokerFixture broker) {
         byte[] body =
                 broker.call(RequestCode.LIST_TIMERS, new ListTimersRequestHeader("", 0, 10)).body();
-        return WaitingTimerList.fromJson(body).timers().stream().map(WaitingTimer::msgId).toList();
+        return WireJson.read(body, WaitingTimerList.class).timers().stream()
+                .map(WaitingTimer::msgId)
+                .toList();
     }
 }

@@ -14,6 +14,7 @@ import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.send.RecallMessageRequestHeader;
 import io.apogeemq.remoting.protocol.timer.ListTimersRequestHeader;
 import io.apogeemq.remoting.protocol.timer.WaitingTimer;
@@ -238,7 +239,7 @@ class TimersTest {
                         .until(
                                 () -> broker.call(RequestCode.LIST_TIMERS, header),
                                 it -> it.code() == ResponseCode.SUCCESS);
-        return WaitingTimerList.fromJson(answer.body());
+        return WireJson.read(answer.body(), WaitingTimerList.class);
     }
 
     private static double row(BrokerFixture broker, String name) {

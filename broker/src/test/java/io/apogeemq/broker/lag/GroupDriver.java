@@ -13,6 +13,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.heartbeat.ConsumerData;
 import io.apogeemq.remoting.protocol.heartbeat.HeartbeatData;
@@ -87,7 +88,7 @@ public record GroupDriver(BrokerFixture broker, String group) {
     }
 
     LagReport report(GetLagRequestHeader header) {
-        return LagReport.fromJson(ask(RequestCode.GET_LAG, header));
+        return WireJson.read(ask(RequestCode.GET_LAG, header), LagReport.class);
     }
 
     /** Sends messages, and waits until consumers can see them. */

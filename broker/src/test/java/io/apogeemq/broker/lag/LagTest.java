@@ -330,7 +330,7 @@ class LagTest {
                 group.ask(
                         RequestCode.GET_CONSUME_STATS,
                         new GetConsumeStatsRequestHeader("CG", "T", ""));
-        return ConsumeStats.fromJson(body).offsetTable().values().stream()
+        return WireJson.read(body, ConsumeStats.class).offsetTable().values().stream()
                 .mapToLong(queue -> queue.brokerOffset() - queue.consumerOffset())
                 .sum();
     }

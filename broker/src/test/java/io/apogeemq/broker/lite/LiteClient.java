@@ -14,6 +14,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.lite.ListLiteTopicsHeader;
 import io.apogeemq.remoting.protocol.lite.LiteReceiptHeader;
@@ -169,11 +170,12 @@ public final class LiteClient implements AutoCloseable {
     }
 
     LiteTopicPage list(String prefix, String after, int limit) {
-        return LiteTopicPage.fromJson(
+        return WireJson.read(
                 succeed(
                         RemotingCommand.request(
                                 RequestCode.LIST_LITE_TOPICS,
-                                new ListLiteTopicsHeader(topic, "", prefix, after, limit))));
+                                new ListLiteTopicsHeader(topic, "", prefix, after, limit))),
+                LiteTopicPage.class);
     }
 
     RemotingCommand subscription(

@@ -21,6 +21,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.LagReport;
@@ -83,7 +84,7 @@ class LiteTopicsTest {
                 client.succeed(
                         RemotingCommand.request(
                                 RequestCode.GET_LAG, out -> out.put("topic", topic)));
-        return Lag.sum(LagReport.fromJson(report).topics().stream().map(TopicLag::lag));
+        return Lag.sum(WireJson.read(report, LagReport.class).topics().stream().map(TopicLag::lag));
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.BrokerStatsData;
 import io.apogeemq.remoting.protocol.admin.ViewBrokerStatsDataRequestHeader;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
@@ -384,7 +385,7 @@ class BrokerMetricsTest {
     private long statistic(String name, String key) {
         var header = new ViewBrokerStatsDataRequestHeader(name, key);
         byte[] body = group.ask(RequestCode.VIEW_BROKER_STATS_DATA, header);
-        return BrokerStatsData.fromJson(body).statsMinute().sum();
+        return WireJson.read(body, BrokerStatsData.class).statsMinute().sum();
     }
 
     private void sendBack(MessageExt message, int level) {

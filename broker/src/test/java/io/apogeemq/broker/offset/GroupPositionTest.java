@@ -19,6 +19,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetRequestHeader;
@@ -92,7 +93,7 @@ class GroupPositionTest {
 
         assertEquals(
                 5,
-                ConsumeStats.fromJson(stats.body()).offsetTable().values().stream()
+                WireJson.read(stats.body(), ConsumeStats.class).offsetTable().values().stream()
                         .mapToLong(it -> it.brokerOffset() - it.consumerOffset())
                         .sum());
     }

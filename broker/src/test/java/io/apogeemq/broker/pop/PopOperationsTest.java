@@ -20,6 +20,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.lag.LagReport;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
@@ -67,7 +68,9 @@ class PopOperationsTest extends WithOneBroker {
     }
 
     private static TopicLag lag(Popper group, String topic) {
-        return LagReport.fromJson(group.admin(RequestCode.GET_LAG, "group", group.group()).body())
+        return WireJson.read(
+                        group.admin(RequestCode.GET_LAG, "group", group.group()).body(),
+                        LagReport.class)
                 .topics()
                 .stream()
                 .filter(it -> it.topic().equals(topic))

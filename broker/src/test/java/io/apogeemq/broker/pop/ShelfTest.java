@@ -18,6 +18,7 @@ import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.PeerRequests;
 import io.apogeemq.remoting.protocol.lag.LagReport;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
@@ -452,7 +453,7 @@ class ShelfTest {
 
     private long waiting() {
         byte[] report = group.admin(RequestCode.GET_LAG, "group", "G").body();
-        return LagReport.fromJson(report).topics().stream()
+        return WireJson.read(report, LagReport.class).topics().stream()
                 .mapToLong(it -> it.lag().waitingRetries().orElse(0))
                 .sum();
     }

@@ -12,6 +12,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.lag.LagReport;
 import io.apogeemq.remoting.protocol.pop.PoppedMessage;
 import io.apogeemq.store.RefusingFiles;
@@ -278,7 +279,9 @@ class SwitchoverTest extends WithOneBroker {
     }
 
     private static long inFlight(Popper group) {
-        return LagReport.fromJson(group.admin(RequestCode.GET_LAG, "group", group.group()).body())
+        return WireJson.read(
+                        group.admin(RequestCode.GET_LAG, "group", group.group()).body(),
+                        LagReport.class)
                 .topics()
                 .stream()
                 .mapToLong(it -> it.lag().inFlight())

@@ -14,6 +14,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.FrameDecoder;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.register.QueryDataVersionResponseHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
@@ -113,7 +114,7 @@ class NamesrvRegistrationTest {
         }
 
         private void queryVersion(RemotingCommand request, Reply reply) {
-            DataVersion version = DataVersion.fromJson(request.bodyBytes());
+            DataVersion version = WireJson.read(request.bodyBytes(), DataVersion.class);
             asked.add(version);
             DataVersion known =
                     registrations.get(registrations.size() - 1).body().topicTable().dataVersion();

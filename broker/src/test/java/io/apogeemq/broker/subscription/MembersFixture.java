@@ -9,6 +9,7 @@ import io.apogeemq.broker.subscription.Member.Way;
 import io.apogeemq.common.message.BatchEncoder;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ConsumeStats;
 import io.apogeemq.remoting.protocol.growth.Work;
 import io.apogeemq.remoting.protocol.query.MessageState;
@@ -150,7 +151,7 @@ abstract class MembersFixture {
                 broker.call(
                         RequestCode.GET_CONSUME_STATS,
                         Member.fields(Map.of("consumerGroup", GROUP, "topic", topic)));
-        return ConsumeStats.fromJson(stats.body()).offsetTable().values().stream()
+        return WireJson.read(stats.body(), ConsumeStats.class).offsetTable().values().stream()
                 .mapToLong(it -> it.behind())
                 .sum();
     }

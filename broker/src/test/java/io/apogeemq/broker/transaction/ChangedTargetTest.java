@@ -10,6 +10,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.topic.TopicHeader;
 import io.apogeemq.remoting.protocol.transaction.ListTransactionsRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.OpenTransaction;
@@ -121,11 +122,12 @@ class ChangedTargetTest {
     }
 
     private List<OpenTransaction> openTransactions() {
-        return OpenTransactionList.fromJson(
+        return WireJson.read(
                         broker.call(
                                         RequestCode.LIST_TRANSACTIONS,
                                         new ListTransactionsRequestHeader(0, 10))
-                                .body())
+                                .body(),
+                        OpenTransactionList.class)
                 .transactions();
     }
 

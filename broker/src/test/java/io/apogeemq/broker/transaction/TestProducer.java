@@ -58,7 +58,7 @@ final class TestProducer implements AutoCloseable {
     private void asked(RemotingCommand request, Reply reply) {
         questions.add(
                 new Question(
-                        CheckTransactionStateRequestHeader.read(request.fields()),
+                        request.fields().as(CheckTransactionStateRequestHeader.class),
                         RecordDecoder.decode(ByteBuffer.wrap(request.bodyBytes()))));
     }
 

@@ -13,6 +13,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ResumeCheckHalfMessageRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.ListTransactionsRequestHeader;
 import io.apogeemq.remoting.protocol.transaction.OpenTransaction;
@@ -56,11 +57,12 @@ class TransactionAdminTest {
     }
 
     private static OpenTransactionList list(BrokerFixture broker, long from, int most) {
-        return OpenTransactionList.fromJson(
+        return WireJson.read(
                 broker.call(
                                 RequestCode.LIST_TRANSACTIONS,
                                 new ListTransactionsRequestHeader(from, most))
-                        .body());
+                        .body(),
+                OpenTransactionList.class);
     }
 
     @Test

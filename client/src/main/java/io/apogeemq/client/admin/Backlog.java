@@ -147,7 +147,7 @@ public final class Backlog {
         for (GetLagRequestHeader next = first; ; ) {
             var page =
                     calls.ask("the lag of " + what, address, RequestCode.GET_LAG, next)
-                            .as(LagReport::fromJson);
+                            .as(LagReport.class);
             pages.add(page);
             if (page.isComplete() || page.topics().isEmpty()) {
                 return pages;

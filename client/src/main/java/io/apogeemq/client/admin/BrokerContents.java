@@ -199,7 +199,7 @@ public final class BrokerContents {
                         "queues of '" + topic + "'",
                         RequestCode.GET_TOPIC_STATS_INFO,
                         new TopicHeader(topic));
-        return TopicStatsTable.fromJson(answer.body()).offsetTable();
+        return answer.as(TopicStatsTable.class).offsetTable();
     }
 
     /** Queue offset that the next message will get. */
@@ -227,7 +227,7 @@ public final class BrokerContents {
                         "entries of a queue of '" + range.topic() + "'",
                         RequestCode.QUERY_CONSUME_QUEUE,
                         range)
-                .as(ConsumeQueueEntries::fromJson);
+                .as(ConsumeQueueEntries.class);
     }
 
     /** The bytes of the record that starts at an offset of the log. */

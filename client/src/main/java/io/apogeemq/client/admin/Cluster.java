@@ -164,8 +164,9 @@ public final class Cluster {
 
     /** Which master has written which part of a broker's log; only with a controller. */
     public BrokerEpochs epochs(String brokerAddress) {
-        return BrokerEpochs.fromJson(
-                read("epochs", brokerAddress, RequestCode.GET_BROKER_EPOCH_CACHE));
+        return WireJson.read(
+                read("epochs", brokerAddress, RequestCode.GET_BROKER_EPOCH_CACHE),
+                BrokerEpochs.class);
     }
 
     /** What a broker has stored. */
@@ -240,7 +241,7 @@ public final class Cluster {
                         brokerAddress,
                         RequestCode.VIEW_BROKER_STATS_DATA,
                         new ViewBrokerStatsDataRequestHeader(name, key))
-                .map(answer -> BrokerStatsData.fromJson(answer.body()));
+                .map(answer -> answer.as(BrokerStatsData.class));
     }
 
     /**
@@ -296,7 +297,7 @@ public final class Cluster {
                         brokerAddress,
                         RequestCode.GET_CONSUMER_RUNNING_INFO,
                         new GetConsumerRunningInfoRequestHeader(group, clientId, withStacks))
-                .as(ConsumerRunningInfo::fromJson);
+                .as(ConsumerRunningInfo.class);
     }
 
     /**
@@ -377,7 +378,7 @@ public final class Cluster {
                         brokerAddress,
                         RequestCode.VERIFY_STORE,
                         header)
-                .as(VerifyStoreStatus::fromJson);
+                .as(VerifyStoreStatus.class);
     }
 
     private byte[] read(String subject, String brokerAddress, int requestCode) {

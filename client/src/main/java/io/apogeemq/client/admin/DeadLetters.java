@@ -206,7 +206,7 @@ public final class DeadLetters {
                                     brokerAddress,
                                     RequestCode.GET_DEAD_LETTER_STATES,
                                     new ConsumerGroupHeader(group))
-                            .as(LetterQueue::fromJson));
+                            .as(LetterQueue.class));
         } catch (BrokerRefusedException e) {
             if (e.isUnsupported()) {
                 return Optional.empty();
@@ -284,6 +284,6 @@ public final class DeadLetters {
         String what = "the redrive of dead letters of group '" + group + "'";
         var header = new RedriveRequestHeader(action, group);
         return calls.ask(what, brokerAddress, RequestCode.REDRIVE_DEAD_LETTERS, header, order)
-                .as(RedriveList::fromJson);
+                .as(RedriveList.class);
     }
 }

@@ -188,7 +188,7 @@ public final class Groups {
                                         "the consume modes",
                                         brokerAddress,
                                         RequestCode.GET_ALL_MESSAGE_REQUEST_MODE))
-                .map(answer -> RequestModes.read(WireJson.object(answer.body())).all())
+                .map(answer -> WireJson.read(answer.body(), RequestModes.class).all())
                 .orElse(List.of());
     }
 
@@ -234,7 +234,7 @@ public final class Groups {
                                         brokerAddress,
                                         RequestCode.GET_CONSUMER_CONNECTION_LIST,
                                         header))
-                .map(answer -> ConsumerConnection.fromJson(answer.body()));
+                .map(answer -> answer.as(ConsumerConnection.class));
     }
 
     /** The offsets of a group in all queues. */
@@ -274,7 +274,7 @@ public final class Groups {
                             address,
                             RequestCode.GET_CONSUME_STATS,
                             new GetConsumeStatsRequestHeader(group, topic, ""))
-                    .as(ConsumeStats::fromJson);
+                    .as(ConsumeStats.class);
         } catch (BrokerRefusedException e) {
             if (e.code() == ResponseCode.CONSUMER_NOT_ONLINE
                     || e.code() == ResponseCode.TOPIC_NOT_EXIST
@@ -330,7 +330,7 @@ public final class Groups {
                             address,
                             RequestCode.GET_PRODUCER_CONNECTION_LIST,
                             new GetProducerConnectionListRequestHeader(group))
-                    .map(answer -> ProducerConnection.fromJson(answer.body()))
+                    .map(answer -> answer.as(ProducerConnection.class))
                     .ifPresent(found -> members.addAll(found.connectionSet()));
         }
         return new ProducerConnection(List.copyOf(members));

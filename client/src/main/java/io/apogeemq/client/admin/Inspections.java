@@ -144,19 +144,19 @@ public final class Inspections {
                         brokerAddress,
                         RequestCode.INSPECT_BROKER,
                         query)
-                .as(BrokerInspection::fromJson);
+                .as(BrokerInspection.class);
     }
 
     /** Whom a server takes this client for. RocketMQ's servers refuse this. */
     public Identity identity(String serverAddress) {
         return calls.ask("the question who is asking", serverAddress, RequestCode.WHO_AM_I)
-                .as(Identity::fromJson);
+                .as(Identity.class);
     }
 
     /** What a broker, NameServer or controller lets whom do. RocketMQ's servers refuse this. */
     public AccessState access(String serverAddress) {
         return calls.ask("the state of access control", serverAddress, RequestCode.GET_ACCESS_STATE)
-                .as(AccessState::fromJson);
+                .as(AccessState.class);
     }
 
     /** Whom a broker or NameServer serves only because it stands open. */
@@ -184,7 +184,7 @@ public final class Inspections {
                         brokerAddress,
                         RequestCode.INSPECT_GROUP,
                         new ConsumerGroupHeader(group))
-                .as(GroupInspection::fromJson);
+                .as(GroupInspection.class);
     }
 
     /** All groups with their pauses. A RocketMQ broker that is asked for a single group creates it. */
@@ -216,12 +216,12 @@ public final class Inspections {
                         brokerAddress,
                         RequestCode.COMPARE_PASSWORDS,
                         body)
-                .as(PasswordComparison::fromJson);
+                .as(PasswordComparison.class);
     }
 
     /** Which versions of the super users a server takes. Only a super user may ask. */
     public AdministratorVersions administrators(String serverAddress) {
         return calls.ask("the super users", serverAddress, RequestCode.GET_ADMINISTRATORS)
-                .as(AdministratorVersions::fromJson);
+                .as(AdministratorVersions.class);
     }
 }

@@ -39,7 +39,7 @@ public final class LiteTopics {
                         brokerAddress,
                         RequestCode.LIST_LITE_TOPICS,
                         asked)
-                .as(LiteTopicPage::fromJson);
+                .as(LiteTopicPage.class);
     }
 
     /** Up to so many of the last messages of a listed lite topic, the oldest first. They have the queue offsets of the parent. */

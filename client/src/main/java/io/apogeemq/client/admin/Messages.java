@@ -509,7 +509,7 @@ public final class Messages {
                                 message.topic(),
                                 0,
                                 0))
-                .as(ConsumeMessageDirectlyResult::fromJson);
+                .as(ConsumeMessageDirectlyResult.class);
     }
 
     private static String addressOf(MessageId id) {

@@ -22,7 +22,7 @@ public final class Sites {
                         "the site of broker '" + brokerAddress + "'",
                         brokerAddress,
                         RequestCode.GET_SITE_STATUS)
-                .as(SiteStatus::fromJson);
+                .as(SiteStatus.class);
     }
 
     /**
@@ -36,7 +36,7 @@ public final class Sites {
                         brokerAddress,
                         RequestCode.PROMOTE_STANDBY,
                         out -> out.put("force", isForced))
-                .as(SiteStatus::fromJson);
+                .as(SiteStatus.class);
     }
 
     /** The broker names of the cluster at the other site. Empty if this master can't learn them. */

@@ -39,7 +39,7 @@ public final class Timers {
                         brokerAddress,
                         RequestCode.LIST_TIMERS,
                         asked)
-                .as(WaitingTimerList::fromJson);
+                .as(WaitingTimerList.class);
     }
 
     /** Like {@link #waiting}, but asks until it has {@code most} messages, or all. */

@@ -211,7 +211,7 @@ public final class Topics {
                                     addressOf(broker),
                                     RequestCode.GET_TOPIC_STATS_INFO,
                                     new TopicHeader(topic))
-                            .as(TopicStatsTable::fromJson);
+                            .as(TopicStatsTable.class);
             queues.putAll(part.offsetTable());
             putTps += part.topicPutTps();
         }

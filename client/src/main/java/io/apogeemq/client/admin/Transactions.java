@@ -31,7 +31,7 @@ public final class Transactions {
                         brokerAddress,
                         RequestCode.LIST_TRANSACTIONS,
                         new ListTransactionsRequestHeader(queueOffset, most))
-                .as(OpenTransactionList::fromJson);
+                .as(OpenTransactionList.class);
     }
 
     /** Like {@link #open}, but asks until it has {@code most} transactions, or all. */

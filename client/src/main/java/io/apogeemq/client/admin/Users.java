@@ -56,7 +56,7 @@ public final class Users {
     public List<UserInfo> list(String brokerAddress, String filter) {
         var header = new ListUsersRequestHeader(filter);
         Answer answer = calls.ask("the users", brokerAddress, AUTH_LIST_USER, header);
-        return objects(answer, it -> UserInfo.read(it).withoutPassword());
+        return objects(answer, it -> it.as(UserInfo.class).withoutPassword());
     }
 
     public Optional<UserInfo> find(String brokerAddress, String name) {
@@ -74,7 +74,7 @@ public final class Users {
         Answer answer = askAbout("lookup", brokerAddress, AUTH_GET_USER, name, question);
         return answer.body().length == 0
                 ? answer.remark().equals(UserInfo.PASSWORD_MATCHES)
-                : UserInfo.fromJson(answer.body()).password().equals(password.reveal());
+                : answer.as(UserInfo.class).password().equals(password.reveal());
     }
 
     /** Creates a user, or gives it this password, type and status. */
@@ -191,14 +191,16 @@ public final class Users {
     /** The rules of all users that have any. Each filter is a part of the text; empty: all. */
     public List<AclInfo> acls(String brokerAddress, String subjectFilter, String resourceFilter) {
         var header = new ListAclsRequestHeader(subjectFilter, resourceFilter);
-        return objects(calls.ask("the ACLs", brokerAddress, AUTH_LIST_ACL, header), AclInfo::read);
+        return objects(
+                calls.ask("the ACLs", brokerAddress, AUTH_LIST_ACL, header),
+                in -> in.as(AclInfo.class));
     }
 
     /** Empty also for an unknown user. */
     public List<Rule> rules(String brokerAddress, String name) {
         var header = new AclRequestHeader(AclInfo.subjectOf(name), "", "");
         byte[] body = calls.ask(aclOf(name), brokerAddress, AUTH_GET_ACL, header).body();
-        return body.length == 0 ? List.of() : AclInfo.fromJson(body).rules();
+        return body.length == 0 ? List.of() : WireJson.read(body, AclInfo.class).rules();
     }
 
     /** Adds rules. They replace those that the user has for the same resources in the same policy. */
@@ -242,12 +244,14 @@ public final class Users {
                 new ExplainAccessRequestHeader(
                         name, action.toString(), resource.toString(), sourceIp);
         return calls.ask("the rights of user '" + name + "'", brokerAddress, EXPLAIN_ACCESS, header)
-                .as(AccessExplanation::fromJson);
+                .as(AccessExplanation.class);
     }
 
     private Optional<UserInfo> fetch(String address, String name) {
         byte[] body = askAbout("lookup", address, AUTH_GET_USER, name, NO_BODY).body();
-        return body.length == 0 ? Optional.empty() : Optional.of(UserInfo.fromJson(body));
+        return body.length == 0
+                ? Optional.empty()
+                : Optional.of(WireJson.read(body, UserInfo.class));
     }
 
     private String send(String what, String address, int code, UserInfo user) {

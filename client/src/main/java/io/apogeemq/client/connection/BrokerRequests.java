@@ -102,7 +102,7 @@ final class BrokerRequests {
         if (member.isPresent()) {
             member.get()
                     .onCheck(
-                            CheckTransactionStateRequestHeader.read(request.fields()),
+                            request.fields().as(CheckTransactionStateRequestHeader.class),
                             half,
                             reply.connection());
             return;

@@ -123,7 +123,7 @@ class OperatorRequestsTest {
                                 new GetConsumerRunningInfoRequestHeader(
                                         GROUP, consumer.clientId(), true)));
 
-        ConsumerRunningInfo info = ConsumerRunningInfo.fromJson(response.bodyBytes());
+        ConsumerRunningInfo info = WireJson.read(response.bodyBytes(), ConsumerRunningInfo.class);
         response.release();
         assertEquals(10, info.mqTable().get(Q0).commitOffset());
         assertEquals("CONSUME_PASSIVELY", info.properties().get("PROP_CONSUME_TYPE"));
@@ -153,7 +153,7 @@ class OperatorRequestsTest {
         var header = new GetConsumerRunningInfoRequestHeader(GROUP, consumer.clientId(), false);
         RemotingCommand response = ask(code, RemotingCommand.request(code, header));
         try {
-            return ConsumerRunningInfo.fromJson(response.bodyBytes()).statusTable();
+            return WireJson.read(response.bodyBytes(), ConsumerRunningInfo.class).statusTable();
         } finally {
             response.release();
         }
@@ -195,7 +195,7 @@ class OperatorRequestsTest {
                                         GROUP, consumer.clientId(), "id", "broker-a", TOPIC, 0, 0),
                                 RecordEncoder.encode(message)));
         try {
-            return ConsumeMessageDirectlyResult.fromJson(response.bodyBytes());
+            return WireJson.read(response.bodyBytes(), ConsumeMessageDirectlyResult.class);
         } finally {
             response.release();
         }

@@ -11,6 +11,7 @@ import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.admin.GetConsumerRunningInfoRequestHeader;
 import java.time.Duration;
@@ -324,7 +325,7 @@ class OrderlyConsumerTest {
                         new GetConsumerRunningInfoRequestHeader(
                                 "billing", consumer.clientId(), false));
         RemotingCommand response = broker.anyClient().call(request, Duration.ofSeconds(10)).join();
-        ConsumerRunningInfo info = ConsumerRunningInfo.fromJson(response.bodyBytes());
+        ConsumerRunningInfo info = WireJson.read(response.bodyBytes(), ConsumerRunningInfo.class);
         response.release();
         return info.mqTable().get(queue).dropped();
     }

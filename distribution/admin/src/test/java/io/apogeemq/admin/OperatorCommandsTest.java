@@ -18,6 +18,7 @@ import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ConsumeQueueEntries;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.server.TestPorts;
@@ -221,9 +222,10 @@ class OperatorCommandsTest {
         String queryCq = "queryCq -t orders -q 0 -b " + cluster.address("broker-a");
 
         var found =
-                ConsumeQueueEntries.fromJson(
+                WireJson.read(
                         cluster.done(queryCq + " -i 1 --output json")
-                                .getBytes(StandardCharsets.UTF_8));
+                                .getBytes(StandardCharsets.UTF_8),
+                        ConsumeQueueEntries.class);
 
         assertEquals(2, found.entries().size());
         assertEquals(

@@ -281,7 +281,7 @@ final class Application {
         return fleet.admin()
                 .connections()
                 .call(master, request, AdminClient.DEFAULT_TIMEOUT)
-                .thenApply(answer -> RequestModes.read(WireJson.object(answer.bodyBytes())).all())
+                .thenApply(answer -> WireJson.read(answer.bodyBytes(), RequestModes.class).all())
                 .exceptionally(failure -> List.of())
                 .join();
     }

@@ -172,7 +172,8 @@ class ProducersAtSlavesTest {
                     RequestProcessor rollingBack =
                             (request, reply) -> {
                                 var check =
-                                        CheckTransactionStateRequestHeader.read(request.fields());
+                                        request.fields()
+                                                .as(CheckTransactionStateRequestHeader.class);
                                 asked.add(check.tranStateTableOffset());
                                 var rollback =
                                         new EndTransactionRequestHeader(

@@ -4,6 +4,7 @@ import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import io.apogeemq.simulation.Deployment.Topic;
@@ -242,7 +243,8 @@ final class Remedies {
     }
 
     private Optional<SiteStatus> status(Site site) {
-        return ask(site.master(), RequestCode.GET_SITE_STATUS).map(SiteStatus::fromJson);
+        return ask(site.master(), RequestCode.GET_SITE_STATUS)
+                .map(body -> WireJson.read(body, SiteStatus.class));
     }
 
     private Optional<byte[]> ask(BrokerHost broker, int code) {

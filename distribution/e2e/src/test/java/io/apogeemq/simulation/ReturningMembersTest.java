@@ -397,7 +397,9 @@ class ReturningMembersTest {
         var request =
                 RemotingCommand.request(
                         RequestCode.GET_LAG, GetLagRequestHeader.of(Reader.GROUP, Producers.TOPIC));
-        return LagReport.fromJson(cluster.call(master.address(), request).orElseThrow().bodyBytes())
+        return WireJson.read(
+                        cluster.call(master.address(), request).orElseThrow().bodyBytes(),
+                        LagReport.class)
                 .total()
                 .behind();
     }

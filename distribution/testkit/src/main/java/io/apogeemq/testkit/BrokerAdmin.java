@@ -11,6 +11,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.topic.CreateTopicRequestHeader;
 import io.apogeemq.remoting.protocol.topic.TopicHeader;
@@ -79,7 +80,9 @@ final class BrokerAdmin {
         if (answer.code() == ResponseCode.TOPIC_NOT_EXIST) {
             return 0;
         }
-        var stats = TopicStatsTable.fromJson(require(answer, "count of topic '" + topic + "'"));
+        var stats =
+                WireJson.read(
+                        require(answer, "count of topic '" + topic + "'"), TopicStatsTable.class);
         return stats.offsetTable().values().stream().mapToLong(TopicOffset::maxOffset).sum();
     }
 

@@ -15,6 +15,7 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.guard.AdministratorVersions;
 import io.apogeemq.remoting.protocol.guard.AdministratorVersions.Entry;
 import io.apogeemq.remoting.server.Reply;
@@ -182,7 +183,7 @@ public final class AdministratorCache {
         try {
             List<Entry> entries =
                     file.read(content -> true)
-                            .map(it -> AdministratorVersions.fromJson(it).entries())
+                            .map(it -> WireJson.read(it, AdministratorVersions.class).entries())
                             .orElse(List.of());
             entries.forEach(it -> highest.put(new Key(it.cluster(), it.name()), it.version()));
             saved = Map.copyOf(highest);

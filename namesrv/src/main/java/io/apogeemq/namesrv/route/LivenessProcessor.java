@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.route;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
@@ -48,7 +49,8 @@ public final class LivenessProcessor {
                     ResponseCode.INVALID_PARAMETER,
                     "the body is empty; it must have the broker's data version as JSON");
         }
-        DataVersion asked = BodyReading.read(request, DataVersion::fromJson);
+        DataVersion asked =
+                BodyReading.read(request, body -> WireJson.read(body, DataVersion.class));
         BrokerAddress address = new BrokerAddress(header.clusterName(), header.brokerAddr());
         Optional<LiveBroker> known = liveness.find(address);
         liveness.heard(address);

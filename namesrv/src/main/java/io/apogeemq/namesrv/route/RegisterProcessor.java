@@ -9,6 +9,7 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.register.BrokerAddressHeader;
 import io.apogeemq.remoting.protocol.register.RegisterBrokerBody;
@@ -203,7 +204,7 @@ public final class RegisterProcessor {
         }
         try {
             if (request.code() == RequestCode.REGISTER_CHANGES) {
-                TopicChanges changes = TopicChanges.fromJson(body);
+                TopicChanges changes = WireJson.read(body, TopicChanges.class);
                 var changed = RegisterBrokerBody.of(changes.changed());
                 return registration(header, changed, Optional.of(changes), request, reply);
             }

@@ -38,6 +38,11 @@ public final class Wire {
     @Target(RECORD_COMPONENT)
     public @interface Sparse {}
 
+    /** In a body, the component is a record whose own components stand in its place. */
+    @Retention(RUNTIME)
+    @Target(RECORD_COMPONENT)
+    public @interface Inline {}
+
     /** The members of a body are written in the order of the components, not of the alphabet. */
     @Retention(RUNTIME)
     @Target(TYPE)

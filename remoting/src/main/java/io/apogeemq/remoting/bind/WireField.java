@@ -15,6 +15,7 @@ public final class WireField {
     private final String name;
     private final Wire.Default declared; // null: none
     private final boolean isSparse;
+    private final boolean isInline;
 
     WireField(RecordComponent component) throws NoSuchFieldException {
         Class<?> owner = component.getDeclaringRecord();
@@ -24,6 +25,7 @@ public final class WireField {
         this.name = otherName == null ? component.getName() : otherName.value();
         this.declared = own == null ? owner.getAnnotation(Wire.Default.class) : own;
         this.isSparse = isOptional() || component.isAnnotationPresent(Wire.Sparse.class);
+        this.isInline = component.isAnnotationPresent(Wire.Inline.class);
         this.field = owner.getDeclaredField(component.getName());
         field.setAccessible(true);
     }
@@ -58,6 +60,11 @@ public final class WireField {
     /** Whether the field is left out while it has its default. */
     public boolean isSparse() {
         return isSparse;
+    }
+
+    /** Whether the component's own fields stand in its place. */
+    public boolean isInline() {
+        return isInline;
     }
 
     /** What a missing number, boolean or text stands for. */

@@ -33,6 +33,9 @@ final class BodyReader {
     }
 
     static Object readMember(WireField field, JsonObject in) {
+        if (field.isInline()) {
+            return readRecord(field.type(), in);
+        }
         JsonValue value = in.member(field.name());
         if (value.isAbsent() && !field.isRequired() && !field.isOptional()) {
             value = new JsonValue(field.name(), defaultOf(field));

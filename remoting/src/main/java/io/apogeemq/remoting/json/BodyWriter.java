@@ -23,18 +23,24 @@ final class BodyWriter {
                 type.isAnnotationPresent(Wire.InOrder.class)
                         ? new LinkedHashMap<>()
                         : new TreeMap<>();
-        for (WireField field : RecordShape.of(type).fields()) {
-            Object value = Objects.requireNonNull(field.valueIn(record), field.name());
-            if (!field.isSparse()
-                    || !value.equals(BodyReader.readMember(field, JsonObject.EMPTY))) {
-                members.put(field.name(), value);
-            }
-        }
+        collect(record, members);
         Wire.Tag tag = type.getAnnotation(Wire.Tag.class);
         if (tag != null) {
             members.put("type", tag.value());
         }
         writeEntries(members, out);
+    }
+
+    private static void collect(Object record, Map<String, Object> members) {
+        for (WireField field : RecordShape.of(record.getClass()).fields()) {
+            Object value = Objects.requireNonNull(field.valueIn(record), field.name());
+            if (field.isInline()) {
+                collect(value, members);
+            } else if (!field.isSparse()
+                    || !value.equals(BodyReader.readMember(field, JsonObject.EMPTY))) {
+                members.put(field.name(), value);
+            }
+        }
     }
 
     private static void writeEntries(Map<?, ?> entries, JsonOut out) {

@@ -2,8 +2,6 @@ package io.apogeemq.remoting.protocol;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 
 /**
  * The version of a table that is registered, replicated or stored; every change of the table
@@ -20,14 +18,6 @@ public record DataVersion(
 
     /** The version of an unchanged table. */
     public static final DataVersion NONE = new DataVersion(0, 0, 0);
-
-    public static DataVersion read(JsonObject in) {
-        return in.as(DataVersion.class);
-    }
-
-    public static DataVersion fromJson(byte[] body) {
-        return WireJson.read(body, DataVersion.class);
-    }
 
     /** The version after the next change. */
     public DataVersion next(long stateVersionNow, long nowMillis) {

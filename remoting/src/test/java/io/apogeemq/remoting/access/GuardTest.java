@@ -36,6 +36,7 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.Forwarded;
 import io.apogeemq.remoting.protocol.guard.AccessMode;
 import io.apogeemq.remoting.protocol.guard.AccessState;
@@ -406,7 +407,7 @@ class GuardTest {
                 new Identity(AccessMode.LOG_ONLY, "", false, false),
                 whoIs(new Credentials("root", "guess")));
         byte[] body = server.call(ROOT, GET_ACCESS_STATE, "").body();
-        AccessState state = AccessState.fromJson(body);
+        AccessState state = WireJson.read(body, AccessState.class);
         assertEquals(List.of("10.0.0.0/8"), state.adminAddresses());
         assertEquals(2, state.refusals());
         assertTrue(state.summary().startsWith("access control only logs"), state.summary());
@@ -414,7 +415,7 @@ class GuardTest {
     }
 
     private Identity whoIs(Credentials as) {
-        return Identity.fromJson(server.call(as, WHO_AM_I, CommandHeader.EMPTY).body());
+        return WireJson.read(server.call(as, WHO_AM_I, CommandHeader.EMPTY).body(), Identity.class);
     }
 
     @Test

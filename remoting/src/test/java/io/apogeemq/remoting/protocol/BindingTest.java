@@ -45,6 +45,8 @@ class BindingTest {
             Optional<Span> last)
             implements BoundBody {}
 
+    record Lease(String holder, @Wire.Inline Span span) implements BoundBody {}
+
     record Unreadable(Path file) implements BoundBody {}
 
     @Test
@@ -63,6 +65,14 @@ class BindingTest {
         assertEquals(
                 "{'span':{'from':0,'end':9},'type':'job','who':'7'}",
                 WireJson.text(job).replace('"', '\''));
+    }
+
+    @Test
+    void theMembersOfAnInlineRecordStandAmongThoseOfItsOwner() {
+        var lease = new Lease("a", new Span(2, 9));
+
+        assertEquals("{'end':9,'from':2,'holder':'a'}", WireJson.text(lease).replace('"', '\''));
+        assertEquals(lease, WireJson.object("{\"holder\":\"a\",\"from\":2}").as(Lease.class));
     }
 
     @Test

@@ -36,10 +36,9 @@ class EnumOrdinalsTest {
             MessageModel wantedModel,
             ConsumeFrom wantedFrom) {
         ConsumerData data =
-                ConsumerData.read(
-                        json(
-                                "{'groupName':'G','consumeType':%s,'messageModel':%s,'consumeFromWhere':%s}"
-                                        .formatted(type, model, from)));
+                json("{'groupName':'G','consumeType':%s,'messageModel':%s,'consumeFromWhere':%s}"
+                                .formatted(type, model, from))
+                        .as(ConsumerData.class);
 
         assertEquals(wantedType, data.consumeType());
         assertEquals(wantedModel, data.messageModel());
@@ -51,17 +50,17 @@ class EnumOrdinalsTest {
     void inTheResultOfADirectDelivery(int ordinal, String name) {
         JsonObject result = json("{'consumeResult':" + ordinal + "}");
 
-        assertEquals(name, ConsumeMessageDirectlyResult.read(result).consumeResult());
+        assertEquals(name, result.as(ConsumeMessageDirectlyResult.class).consumeResult());
     }
 
     @Test
     void inARequestMode() {
         assertEquals(
                 RequestMode.Mode.POP,
-                RequestMode.read(json("{'topic':'T','consumerGroup':'G','mode':1}")).mode());
+                json("{'topic':'T','consumerGroup':'G','mode':1}").as(RequestMode.class).mode());
         assertThrows(
                 MqException.class,
-                () -> RequestMode.read(json("{'topic':'T','consumerGroup':'G','mode':2}")));
+                () -> json("{'topic':'T','consumerGroup':'G','mode':2}").as(RequestMode.class));
     }
 
     @Test

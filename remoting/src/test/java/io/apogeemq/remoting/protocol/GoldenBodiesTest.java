@@ -115,8 +115,8 @@ class GoldenBodiesTest {
         assertKept("015-j540-lock-batch.req", LockBatchRequestBody.class);
         assertKept("015-j540-lock-batch.resp", LockBatchResponseBody.class);
         assertKept("057-j540-check-client-config-ok.req", CheckClientConfigBody.class);
-        assertKept("108-admin-consumer-connection.resp", ConsumerConnection::fromJson);
-        assertKept("110-admin-producer-connection.resp", ProducerConnection::fromJson);
+        assertKept("108-admin-consumer-connection.resp", ConsumerConnection.class);
+        assertKept("110-admin-producer-connection.resp", ProducerConnection.class);
         assertKept("111-admin-all-producers.resp", ProducerTable.class);
         assertKept("105-admin-get-all-subgroups.resp", SubscriptionGroupTable::fromJson);
         assertKept(
@@ -135,20 +135,20 @@ class GoldenBodiesTest {
 
     @Test
     void administrationBodies() {
-        assertKept("094-admin-topic-stats.resp", TopicStatsTable::fromJson);
+        assertKept("094-admin-topic-stats.resp", TopicStatsTable.class);
         assertKept(
                 "097-admin-get-topic-config.resp",
                 body -> TopicConfigJson.body(TopicConfigJson.fromJson(body)));
-        assertKept("107-admin-consume-stats.resp", ConsumeStats::fromJson);
-        assertKept("112-admin-consumer-running-info.resp", ConsumerRunningInfo::fromJson);
+        assertKept("107-admin-consume-stats.resp", ConsumeStats.class);
+        assertKept("112-admin-consumer-running-info.resp", ConsumerRunningInfo.class);
         assertKept("113-admin-broker-consume-stats.resp", BrokerConsumeStats::fromJson);
-        assertKept("114-admin-view-stats.resp", BrokerStatsData::fromJson);
+        assertKept("114-admin-view-stats.resp", BrokerStatsData.class);
         assertKept("115-admin-broker-runtime.resp", KvTable.class);
         assertKept("120-admin-reset-offset.resp", ResetOffsetBody::fromJson);
         assertKept("133-push-reset-offset.req", ResetOffsetBody::fromJson);
         assertKept("134-push-consumer-status.resp", ConsumerStatus.class);
         assertKept("135-admin-consumer-status.resp", ConsumerStatus.class);
-        assertKept("136-push-consume-directly.resp", ConsumeMessageDirectlyResult::fromJson);
+        assertKept("136-push-consume-directly.resp", ConsumeMessageDirectlyResult.class);
         assertKept("139-slave-delay-offsets.resp", DelayOffsetTable.class);
     }
 

@@ -107,7 +107,7 @@ class GoldenHeadersTest {
                     entry(RequestCode.GET_CONSUMER_LIST_BY_GROUP, ConsumerGroupHeader.class),
                     entry(
                             RequestCode.CHECK_TRANSACTION_STATE,
-                            CheckTransactionStateRequestHeader::read),
+                            CheckTransactionStateRequestHeader.class),
                     entry(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, ConsumerGroupHeader.class),
                     entry(RequestCode.PUT_KV_CONFIG, PutKvConfigRequestHeader.class),
                     entry(RequestCode.GET_KV_CONFIG, KvKeyHeader.class),
@@ -131,13 +131,13 @@ class GoldenHeadersTest {
                     entry(
                             RequestCode.DELETE_TOPIC_IN_NAMESRV,
                             DeleteTopicInNamesrvRequestHeader.class),
-                    entry(RequestCode.RESET_CONSUMER_CLIENT_OFFSET, ResetOffsetRequestHeader::read),
+                    entry(RequestCode.RESET_CONSUMER_CLIENT_OFFSET, ResetOffsetRequestHeader.class),
                     entry(
                             RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT,
                             GetConsumerStatusRequestHeader.class),
                     entry(
                             RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
-                            ResetOffsetRequestHeader::read),
+                            ResetOffsetRequestHeader.class),
                     entry(
                             RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS,
                             GetConsumerStatusRequestHeader.class),

@@ -9,6 +9,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.guard.AccessMode;
 import io.apogeemq.remoting.protocol.guard.AccessState;
 import io.apogeemq.remoting.protocol.guard.Identity;
@@ -97,9 +98,9 @@ public record BrokerTrust(Credentials credentials, Demand demand, Optional<Strin
 
     private boolean isMet(byte[] answer) {
         if (demand == Demand.AUTHENTICATION) {
-            return Identity.fromJson(answer).mode() == AccessMode.ENFORCING;
+            return WireJson.read(answer, Identity.class).mode() == AccessMode.ENFORCING;
         }
-        AccessState state = AccessState.fromJson(answer);
+        AccessState state = WireJson.read(answer, AccessState.class);
         return state.mode() == AccessMode.ENFORCING && state.authorizes();
     }
 }

@@ -65,7 +65,7 @@ public final class BrokerRequests {
 
     /** The client answers with EndTransaction. A question that can't be passed on is asked again later. */
     private void checkTransaction(RemotingCommand request, Reply reply) {
-        var half = CheckTransactionStateRequestHeader.read(request.fields());
+        var half = request.fields().as(CheckTransactionStateRequestHeader.class);
         var id =
                 new TransactionId(
                         half.brokerName(), half.commitLogOffset(), half.tranStateTableOffset());

@@ -4,6 +4,7 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.redrive.RedriveStatus;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.append.AppendReceipt;
@@ -61,7 +62,7 @@ final class RedriveJournal {
     private static void read(MappedSlice slice, TreeMap<Long, RedriveStatus> latest) {
         for (MessageExt message : RecordDecoder.decodeAll(slice.buffer().duplicate())) {
             try {
-                RedriveStatus status = RedriveStatus.fromJson(message.body());
+                RedriveStatus status = WireJson.read(message.body(), RedriveStatus.class);
                 latest.put(status.id(), status);
             } catch (MqException e) {
                 log.warn(

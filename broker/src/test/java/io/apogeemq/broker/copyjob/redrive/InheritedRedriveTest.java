@@ -13,6 +13,7 @@ import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.topic.QueueLayout;
 import io.apogeemq.remoting.code.RequestCode;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.group.ConsumerGroupHeader;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.LetterQueue;
@@ -59,12 +60,13 @@ class InheritedRedriveTest {
             var header = new ConsumerGroupHeader("G");
             await().until(
                             () ->
-                                    LetterQueue.fromJson(
+                                    WireJson.read(
                                                             broker.call(
                                                                             RequestCode
                                                                                     .GET_DEAD_LETTER_STATES,
                                                                             header)
-                                                                    .body())
+                                                                    .body(),
+                                                            LetterQueue.class)
                                                     .count(LetterState.REDRIVEN)
                                             == LETTERS);
             broker.restart();
@@ -133,7 +135,9 @@ class InheritedRedriveTest {
 
     private static List<RedriveStatus> list(BrokerFixture broker) {
         var header = new RedriveRequestHeader(RedriveRequestHeader.STATUS, "G");
-        return RedriveList.fromJson(broker.call(RequestCode.REDRIVE_DEAD_LETTERS, header).body())
+        return WireJson.read(
+                        broker.call(RequestCode.REDRIVE_DEAD_LETTERS, header).body(),
+                        RedriveList.class)
                 .redrives();
     }
 }

@@ -15,6 +15,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.redrive.DeadLetterFilter;
 import io.apogeemq.remoting.protocol.redrive.RedriveList;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
@@ -312,7 +313,7 @@ class RedriveTest {
     private RedriveStatus start(RedriveOrder order) {
         Answer answer = request(RedriveRequestHeader.START, order.group(), order.toJson());
         assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
-        return RedriveList.fromJson(answer.body()).redrives().get(0);
+        return WireJson.read(answer.body(), RedriveList.class).redrives().get(0);
     }
 
     private RedriveStatus ended(RedriveStatus started) {
@@ -324,7 +325,7 @@ class RedriveTest {
 
     private RedriveStatus latest(String group) {
         Answer answer = request(RedriveRequestHeader.STATUS, group, null);
-        List<RedriveStatus> all = RedriveList.fromJson(answer.body()).redrives();
+        List<RedriveStatus> all = WireJson.read(answer.body(), RedriveList.class).redrives();
         return all.get(all.size() - 1);
     }
 

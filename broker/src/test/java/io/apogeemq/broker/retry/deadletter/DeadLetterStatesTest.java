@@ -276,7 +276,7 @@ class DeadLetterStatesTest {
                                 new RedriveRequestHeader(action, "G"),
                                 body));
         assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
-        List<RedriveStatus> all = RedriveList.fromJson(answer.body()).redrives();
+        List<RedriveStatus> all = WireJson.read(answer.body(), RedriveList.class).redrives();
         return all.get(all.size() - 1);
     }
 
@@ -293,7 +293,8 @@ class DeadLetterStatesTest {
     }
 
     private LetterQueue queue() {
-        return LetterQueue.fromJson(broker.call(RequestCode.GET_DEAD_LETTER_STATES, GROUP).body());
+        return WireJson.read(
+                broker.call(RequestCode.GET_DEAD_LETTER_STATES, GROUP).body(), LetterQueue.class);
     }
 
     private String states() {

@@ -6,10 +6,8 @@ import io.apogeemq.common.config.ByteSize;
 import io.apogeemq.common.io.Crc;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,13 +25,13 @@ import java.util.TreeMap;
  * @param nextOffsets by topic, in the order of the queue ids
  */
 record QueueEnds(
-        long millis,
-        boolean isSlave,
+        @Wire.Name("exportTime") long millis,
+        @Wire.Name("slave") boolean isSlave,
         long logEnd,
         long markOffset,
         long markCrc,
         Map<String, List<Long>> nextOffsets)
-        implements JsonBody {
+        implements BoundBody {
     static final String NEXT_OFFSETS = "nextOffsets";
 
     /** Queues that a broker may have without listing their topic. */
@@ -88,30 +86,5 @@ record QueueEnds(
         return queueId < queues.size()
                 ? OptionalLong.of(queues.get(queueId))
                 : OptionalLong.empty();
-    }
-
-    static QueueEnds read(JsonObject in) {
-        return new QueueEnds(
-                in.requireLong("exportTime"),
-                in.booleanOr("slave", false),
-                in.requireLong("logEnd"),
-                in.requireLong("markOffset"),
-                in.requireLong("markCrc"),
-                in.requireObject(NEXT_OFFSETS)
-                        .toMap(JsonValue::asString, it -> it.asArray().toList(JsonValue::asLong)));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("exportTime", millis)
-                .member("logEnd", logEnd)
-                .member("markCrc", markCrc)
-                .member("markOffset", markOffset)
-                .member("slave", isSlave)
-                .name(NEXT_OFFSETS)
-                .beginObject();
-        nextOffsets.forEach(out::integers);
-        out.endObject().endObject();
     }
 }

@@ -60,7 +60,8 @@ public record StoreTables(
         var groups = read(folder, GROUPS, "subscriptionGroupTable", SubscriptionGroupTable::read);
         var offsets = read(folder, OFFSETS, "offsetTable", ConsumerOffsetTable::read);
         if (Files.exists(folder.resolve(ENDS))) {
-            QueueEnds ends = read(folder, ENDS, QueueEnds.NEXT_OFFSETS, QueueEnds::read);
+            QueueEnds ends =
+                    read(folder, ENDS, QueueEnds.NEXT_OFFSETS, in -> in.as(QueueEnds.class));
             return new StoreTables(topics, groups, offsets, Optional.of(ends), ends.millis());
         }
         long oldest = Long.MAX_VALUE;

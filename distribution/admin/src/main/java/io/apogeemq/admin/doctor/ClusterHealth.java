@@ -3,8 +3,8 @@ package io.apogeemq.admin.doctor;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.finding.Diagnosis;
 import io.apogeemq.admin.output.BrokerRow;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.lag.GroupSummary;
 import java.util.HashMap;
 import java.util.List;
@@ -35,15 +35,11 @@ public record ClusterHealth(
         boolean isLimited,
         Diagnosis diagnosis) {
     /** How many servers of a kind answer. */
-    public record Attendance(long up, long known) implements JsonBody {
+    @Wire.InOrder
+    public record Attendance(long up, long known) implements BoundBody {
         private static Attendance of(List<? extends Asked<?>> servers) {
             return new Attendance(
                     servers.stream().filter(it -> !it.isSilent()).count(), servers.size());
-        }
-
-        @Override
-        public void write(JsonOut out) {
-            out.beginObject().member("up", up).member("known", known).endObject();
         }
     }
 

@@ -281,7 +281,7 @@ final class MetadataFile {
 
     private void addSetting(String entry, JsonObject row) {
         checkMembers(entry, row, Set.of("group", "kind", "topic", "value"));
-        settings.add(Setting.read(row));
+        settings.add(row.as(Setting.class));
     }
 
     /** A name close to a known one is a typo. Others may come from a later release of RocketMQ. */

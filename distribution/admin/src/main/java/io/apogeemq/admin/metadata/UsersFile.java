@@ -5,9 +5,8 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Targets;
 import io.apogeemq.client.admin.Users;
 import io.apogeemq.common.access.Rule;
-import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.user.AclInfo;
 import io.apogeemq.remoting.protocol.user.UserInfo;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ import java.util.stream.Collectors;
  * The users of Apache's 5.x broker with their passwords and rules, which it keeps in RocksDB. They
  * outlast that broker in a file, for the one that takes its store. Immutable.
  */
-record UsersFile(List<UserInfo> users, List<AclInfo> acls) implements JsonBody {
+record UsersFile(List<UserInfo> users, List<AclInfo> acls) implements BoundBody {
     static final String USERS = "users";
 
     static UsersFile of(Users broker, String address) {
@@ -48,17 +47,9 @@ record UsersFile(List<UserInfo> users, List<AclInfo> acls) implements JsonBody {
     }
 
     static UsersFile read(JsonObject in) {
-        var file =
-                new UsersFile(
-                        in.arrayOrEmpty(USERS).toObjects(UserInfo::read),
-                        in.arrayOrEmpty("acls").toObjects(AclInfo::read));
+        var file = in.as(UsersFile.class);
         file.acls.forEach(AclInfo::rules); // a mistake shows before anything is changed
         return file;
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().objects("acls", acls).objects(USERS, users).endObject();
     }
 
     /** Creates or updates the users on every target. */

@@ -303,7 +303,7 @@ class HoldingsTest extends TwoBrokerFixture {
                         .call(cluster.master(broker), request, Deadline.LONG)
                         .join();
         try {
-            return List.copyOf(RequestModes.read(WireJson.object(answer.bodyBytes())).all());
+            return List.copyOf(WireJson.read(answer.bodyBytes(), RequestModes.class).all());
         } finally {
             answer.release();
         }

@@ -16,6 +16,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.lite.ListLiteTopicsHeader;
 import io.apogeemq.remoting.protocol.lite.LiteReceiptHeader;
 import io.apogeemq.remoting.protocol.lite.LiteTopicPage;
@@ -164,7 +165,7 @@ class LiteGrowthTest extends TwoBrokerFixture {
                                     broker,
                                     RemotingCommand.request(RequestCode.LIST_LITE_TOPICS, list));
                     long ends =
-                            LiteTopicPage.fromJson(page.bodyBytes()).channels().stream()
+                            WireJson.read(page.bodyBytes(), LiteTopicPage.class).channels().stream()
                                     .mapToLong(LiteTopicPage.Channel::maxOffset)
                                     .sum();
                     page.release();

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import io.apogeemq.remoting.command.HeaderFields;
 
 /**
  * Header of CHANGE_ARCHIVE, a request that only ApogeeMQ has.
@@ -26,10 +25,6 @@ public record ArchiveChangeHeader(String action, @Wire.Default String folder)
 
     /** Let a restored store write and delete objects. */
     public static final String RELEASE = "release";
-
-    public static ArchiveChangeHeader read(HeaderFields in) {
-        return in.as(ArchiveChangeHeader.class);
-    }
 
     /** Applications may give null for no folder. */
     @Override

@@ -35,7 +35,7 @@ public record BrokerConsumeStats(
             for (JsonObject.Entry group : element.entries()) {
                 groups.put(
                         group.key().asString(),
-                        group.value().asArray().toObjects(ConsumeStats::read));
+                        group.value().asArray().toObjects(ConsumeStats.class));
             }
         }
         return new BrokerConsumeStats(

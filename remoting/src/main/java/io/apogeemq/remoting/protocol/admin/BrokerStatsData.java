@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.Objects;
 
 /**
@@ -19,9 +18,5 @@ public record BrokerStatsData(
         Objects.requireNonNull(statsMinute, "statsMinute");
         Objects.requireNonNull(statsHour, "statsHour");
         Objects.requireNonNull(statsDay, "statsDay");
-    }
-
-    public static BrokerStatsData fromJson(byte[] body) {
-        return WireJson.read(body, BrokerStatsData.class);
     }
 }

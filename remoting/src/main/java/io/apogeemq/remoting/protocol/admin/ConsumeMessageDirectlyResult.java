@@ -2,9 +2,7 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireEnum;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.Objects;
 
 /**
@@ -24,13 +22,5 @@ public record ConsumeMessageDirectlyResult(
     public ConsumeMessageDirectlyResult {
         Objects.requireNonNull(consumeResult, "consumeResult");
         Objects.requireNonNull(remark, "remark");
-    }
-
-    public static ConsumeMessageDirectlyResult fromJson(byte[] body) {
-        return WireJson.read(body, ConsumeMessageDirectlyResult.class);
-    }
-
-    public static ConsumeMessageDirectlyResult read(JsonObject in) {
-        return in.as(ConsumeMessageDirectlyResult.class);
     }
 }

@@ -2,8 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import java.util.List;
 import java.util.Optional;
@@ -44,14 +42,5 @@ public record ConsumeQueueEntries(
             @Wire.Default long tagsCode,
             @Wire.Name("eval") boolean matches,
             @Wire.Name("msg") @Wire.Sparse String note)
-            implements BoundBody {
-
-        public static Entry read(JsonObject in) {
-            return in.as(Entry.class);
-        }
-    }
-
-    public static ConsumeQueueEntries fromJson(byte[] body) {
-        return WireJson.read(body, ConsumeQueueEntries.class);
-    }
+            implements BoundBody {}
 }

@@ -3,8 +3,6 @@ package io.apogeemq.remoting.protocol.admin;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,13 +23,5 @@ public record ConsumeStats(
     /** Number of messages left to consume in all queues. */
     public long behind() {
         return offsetTable.values().stream().mapToLong(QueueProgress::behind).sum();
-    }
-
-    public static ConsumeStats fromJson(byte[] body) {
-        return WireJson.read(body, ConsumeStats.class);
-    }
-
-    public static ConsumeStats read(JsonObject in) {
-        return in.as(ConsumeStats.class);
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 
 /**
  * Speed of one topic inside a push consumer.
@@ -17,9 +16,4 @@ public record ConsumeStatus(
         @Wire.Name("consumeOKTPS") double consumeOkTps,
         @Wire.Name("consumeFailedTPS") double consumeFailedTps,
         long consumeFailedMsgs)
-        implements BoundBody {
-
-    public static ConsumeStatus read(JsonObject in) {
-        return in.as(ConsumeStatus.class);
-    }
-}
+        implements BoundBody {}

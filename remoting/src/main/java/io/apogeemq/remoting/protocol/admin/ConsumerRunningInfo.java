@@ -3,8 +3,6 @@ package io.apogeemq.remoting.protocol.admin;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import java.util.Collections;
 import java.util.List;
@@ -36,13 +34,5 @@ public record ConsumerRunningInfo(
         statusTable = Map.copyOf(statusTable);
         userConsumerInfo = Map.copyOf(userConsumerInfo);
         Objects.requireNonNull(jstack, "jstack");
-    }
-
-    public static ConsumerRunningInfo fromJson(byte[] body) {
-        return WireJson.read(body, ConsumerRunningInfo.class);
-    }
-
-    public static ConsumerRunningInfo read(JsonObject in) {
-        return in.as(ConsumerRunningInfo.class);
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 
 /**
  * State of one popped queue inside a consumer.
@@ -14,9 +13,4 @@ public record PopProcessQueueInfo(
         int waitAckCount,
         @Wire.Name("droped") boolean dropped, // spelled so on the wire
         long lastPopTimestamp)
-        implements BoundBody {
-
-    public static PopProcessQueueInfo read(JsonObject in) {
-        return in.as(PopProcessQueueInfo.class);
-    }
-}
+        implements BoundBody {}

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 
 /**
  * State of one queue inside a push consumer.
@@ -25,9 +24,4 @@ public record ProcessQueueInfo(
         @Wire.Name("droped") boolean dropped, // spelled so on the wire
         long lastPullTimestamp,
         long lastConsumeTimestamp)
-        implements BoundBody {
-
-    public static ProcessQueueInfo read(JsonObject in) {
-        return in.as(ProcessQueueInfo.class);
-    }
-}
+        implements BoundBody {}

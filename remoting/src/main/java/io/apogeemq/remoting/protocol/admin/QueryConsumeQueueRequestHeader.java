@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import io.apogeemq.remoting.command.HeaderFields;
 import java.util.Objects;
 
 /**
@@ -19,9 +18,5 @@ public record QueryConsumeQueueRequestHeader(
     public QueryConsumeQueueRequestHeader {
         Objects.requireNonNull(topic, "topic");
         Objects.requireNonNull(consumerGroup, "consumerGroup");
-    }
-
-    public static QueryConsumeQueueRequestHeader read(HeaderFields in) {
-        return in.as(QueryConsumeQueueRequestHeader.class);
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 
 /**
  * The progress of a group in one queue.
@@ -20,9 +19,5 @@ public record QueueProgress(
     /** Number of messages left to consume. */
     public long behind() {
         return Math.max(0, brokerOffset - consumerOffset);
-    }
-
-    public static QueueProgress read(JsonObject in) {
-        return in.as(QueueProgress.class);
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import io.apogeemq.remoting.command.HeaderFields;
 import java.util.Objects;
 
 /**
@@ -23,9 +22,5 @@ public record ResetOffsetRequestHeader(
     public ResetOffsetRequestHeader {
         Objects.requireNonNull(topic, "topic");
         Objects.requireNonNull(group, "group");
-    }
-
-    public static ResetOffsetRequestHeader read(HeaderFields in) {
-        return in.as(ResetOffsetRequestHeader.class);
     }
 }

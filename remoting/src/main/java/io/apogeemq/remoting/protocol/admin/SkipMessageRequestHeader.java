@@ -15,7 +15,7 @@ public record SkipMessageRequestHeader(
     private static final String IF_AT = "ifAt";
 
     public static SkipMessageRequestHeader read(HeaderFields in) {
-        var reset = ResetOffsetRequestHeader.read(in);
+        var reset = in.as(ResetOffsetRequestHeader.class);
         return new SkipMessageRequestHeader(
                 reset.topic(),
                 reset.group(),

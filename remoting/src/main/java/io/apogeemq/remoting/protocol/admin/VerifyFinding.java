@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import java.util.Objects;
 
 /**
@@ -33,9 +32,5 @@ public record VerifyFinding(
         Objects.requireNonNull(detail, "detail");
         Objects.requireNonNull(meaning, "meaning");
         Objects.requireNonNull(advice, "advice");
-    }
-
-    public static VerifyFinding read(JsonObject in) {
-        return in.as(VerifyFinding.class);
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.Objects;
 
@@ -32,9 +31,5 @@ public record VerifyStoreStatus(
     public VerifyStoreStatus {
         Objects.requireNonNull(problem, "problem");
         findings = List.copyOf(findings);
-    }
-
-    public static VerifyStoreStatus fromJson(byte[] body) {
-        return WireJson.read(body, VerifyStoreStatus.class);
     }
 }

@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.protocol.redrive.LetterStates;
 
 /**
@@ -10,21 +9,12 @@ import io.apogeemq.remoting.protocol.redrive.LetterStates;
  * @param newestMillis store time of the newest letter that the job has read. If the source has lost letters since, their
  *     offsets go to later ones, which must stay open
  */
-public record ClosedLetters(LetterStates states, long newestMillis) {
+public record ClosedLetters(
+        @Wire.Name("closed") @Wire.Sparse LetterStates states,
+        @Wire.Name("closedMillis") @Wire.Sparse long newestMillis) {
     public static final ClosedLetters NONE = new ClosedLetters(LetterStates.ALL_OPEN, 0);
 
     public ClosedLetters {
         newestMillis = states.isAllOpen() ? 0 : newestMillis;
-    }
-
-    public static ClosedLetters readMembers(JsonObject in) {
-        return new ClosedLetters(
-                LetterStates.parse(in.stringOr("closed", "")), in.longOr("closedMillis", 0));
-    }
-
-    public JsonOut writeMembers(JsonOut out) {
-        return states.isAllOpen()
-                ? out
-                : out.member("closed", states.toString()).member("closedMillis", newestMillis);
     }
 }

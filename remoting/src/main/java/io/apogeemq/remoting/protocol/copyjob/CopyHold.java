@@ -1,9 +1,7 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
 
 /**
@@ -21,8 +19,8 @@ public record CopyHold(
         String topic,
         List<CopyRange> ranges,
         boolean confirmed,
-        ClosedLetters closed)
-        implements JsonBody {
+        @Wire.Inline ClosedLetters closed)
+        implements BoundBody {
 
     public CopyHold {
         ranges = List.copyOf(ranges);
@@ -42,32 +40,5 @@ public record CopyHold(
     /** As the source stores it. */
     public CopyHold withoutStates() {
         return new CopyHold(job, targetBroker, sourceBroker, topic, ranges, confirmed);
-    }
-
-    public static CopyHold fromJson(byte[] body) {
-        return read(WireJson.object(body));
-    }
-
-    public static CopyHold read(JsonObject in) {
-        return new CopyHold(
-                in.requireString("job"),
-                in.requireString("targetBroker"),
-                in.requireString("sourceBroker"),
-                in.requireString("topic"),
-                in.arrayOrEmpty("ranges").toObjects(CopyRange::read),
-                in.booleanOr("confirmed", false),
-                ClosedLetters.readMembers(in));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        closed.writeMembers(out.beginObject())
-                .member("confirmed", confirmed)
-                .member("job", job)
-                .objects("ranges", ranges)
-                .member("sourceBroker", sourceBroker)
-                .member("targetBroker", targetBroker)
-                .member("topic", topic)
-                .endObject();
     }
 }

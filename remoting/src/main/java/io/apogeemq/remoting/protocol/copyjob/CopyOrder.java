@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
 /**
@@ -44,13 +42,5 @@ public record CopyOrder(
     public CopyOrder withRate(int perSecond) {
         return new CopyOrder(
                 name, sourceBroker, sourceTopic, targetTopic, spread, ranges, perSecond);
-    }
-
-    public static CopyOrder fromJson(byte[] body) {
-        return WireJson.read(body, CopyOrder.class);
-    }
-
-    public static CopyOrder read(JsonObject in) {
-        return in.as(CopyOrder.class);
     }
 }

@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -49,9 +48,5 @@ public record CopyRange(int queueId, long fromOffset, long endOffset) implements
 
     public boolean isOpen() {
         return endOffset == OPEN;
-    }
-
-    public static CopyRange read(JsonObject in) {
-        return in.as(CopyRange.class);
     }
 }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireEnum;
 import java.util.List;
 
@@ -57,9 +56,5 @@ public record CopyStatus(
     /** Number of messages that are not copied yet, as far as the job has seen the source. */
     public long remaining() {
         return queues.stream().mapToLong(QueueProgress::remaining).sum();
-    }
-
-    public static CopyStatus read(JsonObject in) {
-        return in.as(CopyStatus.class);
     }
 }

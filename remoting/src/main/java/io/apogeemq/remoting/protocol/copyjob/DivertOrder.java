@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 
 /**
  * Body of DIVERT_BACKLOG (30063): what a group has not consumed of a topic goes to another topic of the same broker. The answer
@@ -44,9 +43,5 @@ public record DivertOrder(
     public DivertOrder asDryRun() {
         return new DivertOrder(
                 group, topic, targetGroup, targetTopic, messagesPerSecond, force, true);
-    }
-
-    public static DivertOrder fromJson(byte[] body) {
-        return WireJson.read(body, DivertOrder.class);
     }
 }

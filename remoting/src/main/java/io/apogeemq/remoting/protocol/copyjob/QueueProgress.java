@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.copyjob;
 
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 
 /**
  * How far a job has copied a source queue. All offsets are queue offsets of the source.
@@ -18,9 +17,5 @@ public record QueueProgress(
     /** Number of messages that are not copied yet. */
     public long remaining() {
         return Math.max(0, endOffset - nextOffset);
-    }
-
-    public static QueueProgress read(JsonObject in) {
-        return in.as(QueueProgress.class);
     }
 }

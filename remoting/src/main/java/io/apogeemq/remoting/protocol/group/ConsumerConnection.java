@@ -6,7 +6,6 @@ import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireEnum;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +32,5 @@ public record ConsumerConnection(
         Objects.requireNonNull(consumeType, "consumeType");
         Objects.requireNonNull(messageModel, "messageModel");
         Objects.requireNonNull(consumeFromWhere, "consumeFromWhere");
-    }
-
-    public static ConsumerConnection fromJson(byte[] body) {
-        return WireJson.read(body, ConsumerConnection.class);
     }
 }

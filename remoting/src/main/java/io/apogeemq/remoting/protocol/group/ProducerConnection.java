@@ -1,8 +1,6 @@
 package io.apogeemq.remoting.protocol.group;
 
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
 /**
@@ -14,13 +12,5 @@ public record ProducerConnection(List<ClientConnection> connectionSet) implement
 
     public ProducerConnection {
         connectionSet = List.copyOf(connectionSet);
-    }
-
-    public static ProducerConnection fromJson(byte[] body) {
-        return WireJson.read(body, ProducerConnection.class);
-    }
-
-    public static ProducerConnection read(JsonObject in) {
-        return in.as(ProducerConnection.class);
     }
 }

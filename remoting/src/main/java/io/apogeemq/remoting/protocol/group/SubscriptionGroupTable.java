@@ -44,7 +44,7 @@ public record SubscriptionGroupTable(
             groups.put(group.groupName(), group);
         }
         return new SubscriptionGroupTable(
-                DataVersion.read(in.objectOrEmpty("dataVersion")),
+                in.objectOrEmpty("dataVersion").as(DataVersion.class),
                 groups,
                 in.objectOrEmpty("forbiddenTable")
                         .toMap(

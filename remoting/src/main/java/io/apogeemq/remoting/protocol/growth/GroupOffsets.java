@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
 import java.util.List;
 
@@ -37,9 +36,5 @@ public record GroupOffsets(String group, List<Long> offsets, @Wire.Sparse List<C
 
     public boolean hasAny() {
         return offsets.stream().anyMatch(offset -> offset != NONE);
-    }
-
-    public static GroupOffsets read(JsonObject in) {
-        return in.as(GroupOffsets.class);
     }
 }

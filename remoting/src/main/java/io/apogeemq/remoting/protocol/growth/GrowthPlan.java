@@ -4,9 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireEnum;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -147,13 +145,5 @@ public record GrowthPlan(
 
     public GrowthPlan recordedAt(long millis) {
         return new GrowthPlan(command, topic, id, brokers, step, intake, notes, millis);
-    }
-
-    public static GrowthPlan fromJson(byte[] body) {
-        return WireJson.read(body, GrowthPlan.class);
-    }
-
-    public static GrowthPlan read(JsonObject in) {
-        return in.as(GrowthPlan.class);
     }
 }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.Optional;
 
 /**
@@ -21,9 +20,5 @@ public record GrowthStep(
     public GrowthStep {
         requireNonNull(plan, "plan");
         requireNonNull(change, "change");
-    }
-
-    public static GrowthStep fromJson(byte[] body) {
-        return WireJson.read(body, GrowthStep.class);
     }
 }

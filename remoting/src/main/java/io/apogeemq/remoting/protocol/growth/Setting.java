@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.growth;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
@@ -48,14 +47,10 @@ public record Setting(
     }
 
     public static List<Setting> listOf(byte[] body) {
-        return WireJson.object(body).arrayOrEmpty("settings").toObjects(Setting::read);
+        return WireJson.object(body).arrayOrEmpty("settings").toObjects(Setting.class);
     }
 
     public static byte[] toJson(List<Setting> all) {
         return WireJson.bytes(out -> out.beginObject().objects("settings", all).endObject());
-    }
-
-    public static Setting read(JsonObject in) {
-        return in.as(Setting.class);
     }
 }

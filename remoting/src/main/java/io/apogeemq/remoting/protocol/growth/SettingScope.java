@@ -1,22 +1,22 @@
 package io.apogeemq.remoting.protocol.growth;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.WireJson;
-import java.util.List;
+import java.util.Collections;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Body of GET_SETTINGS (30073): the settings in one topic, and those of some groups as a whole.
  *
  * @param topic empty: all settings, as without a body
  */
-public record SettingScope(String topic, Set<String> groups) implements JsonBody {
+public record SettingScope(@Wire.Default String topic, Set<String> groups) implements BoundBody {
     public static final SettingScope ALL = new SettingScope("", Set.of());
 
     public SettingScope {
-        groups = Set.copyOf(groups);
+        groups = Collections.unmodifiableSet(new TreeSet<>(groups));
     }
 
     public boolean isAll() {
@@ -30,17 +30,6 @@ public record SettingScope(String topic, Set<String> groups) implements JsonBody
     }
 
     public static SettingScope fromJson(byte[] body) {
-        return body.length == 0 ? ALL : read(WireJson.object(body));
-    }
-
-    public static SettingScope read(JsonObject in) {
-        return new SettingScope(
-                in.stringOr("topic", ""), Set.copyOf(in.arrayOrEmpty("groups").toStrings()));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        List<String> sorted = groups.stream().sorted().toList();
-        out.beginObject().strings("groups", sorted).member("topic", topic).endObject();
+        return body.length == 0 ? ALL : WireJson.read(body, SettingScope.class);
     }
 }

@@ -29,7 +29,7 @@ public record TopicChange(TopicConfig config, List<GroupOffsets> groups) impleme
     public static TopicChange read(JsonObject in) {
         return new TopicChange(
                 TopicConfigJson.read(in.requireObject("config")),
-                in.arrayOrEmpty("groups").toObjects(GroupOffsets::read));
+                in.arrayOrEmpty("groups").toObjects(GroupOffsets.class));
     }
 
     @Override

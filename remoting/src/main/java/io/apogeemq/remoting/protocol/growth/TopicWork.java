@@ -86,7 +86,7 @@ public record TopicWork(
                 TopicConfigJson.read(in.requireObject("config")),
                 in.arrayOrEmpty("begins").toList(JsonValue::asLong),
                 in.arrayOrEmpty("ends").toList(JsonValue::asLong),
-                in.arrayOrEmpty("groups").toObjects(GroupOffsets::read),
+                in.arrayOrEmpty("groups").toObjects(GroupOffsets.class),
                 in.arrayOrEmpty("broadcasting").toStrings(),
                 in.arrayOrEmpty("locking").toStrings(),
                 in.arrayOrEmpty("paused").toStrings(),

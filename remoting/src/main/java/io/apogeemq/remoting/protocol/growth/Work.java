@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.growth;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.copyjob.CopyRange;
@@ -79,10 +78,6 @@ public record Work(
     }
 
     public static List<Work> listOf(byte[] body) {
-        return WireJson.object(body).arrayOrEmpty("work").toObjects(Work::read);
-    }
-
-    public static Work read(JsonObject in) {
-        return in.as(Work.class);
+        return WireJson.object(body).arrayOrEmpty("work").toObjects(Work.class);
     }
 }

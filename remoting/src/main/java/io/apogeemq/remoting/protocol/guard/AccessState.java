@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
 /**
@@ -42,9 +41,5 @@ public record AccessState(
         whiteAddresses = List.copyOf(whiteAddresses);
         requireNonNull(rulesProblem, "rulesProblem");
         requireNonNull(summary, "summary");
-    }
-
-    public static AccessState fromJson(byte[] body) {
-        return WireJson.read(body, AccessState.class);
     }
 }

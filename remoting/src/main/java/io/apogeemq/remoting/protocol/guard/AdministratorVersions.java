@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.guard;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
 /**
@@ -17,9 +16,5 @@ public record AdministratorVersions(@Wire.Name("exempt") boolean isExempt, List<
 
     public AdministratorVersions {
         entries = List.copyOf(entries);
-    }
-
-    public static AdministratorVersions fromJson(byte[] body) {
-        return WireJson.read(body, AdministratorVersions.class);
     }
 }

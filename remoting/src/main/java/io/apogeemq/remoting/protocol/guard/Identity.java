@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 
 /**
  * Body of the reply to WHO_AM_I (30121). A request without a signature is always answered.
@@ -28,9 +27,5 @@ public record Identity(
     public Identity {
         requireNonNull(mode, "mode");
         requireNonNull(user, "user");
-    }
-
-    public static Identity fromJson(byte[] body) {
-        return WireJson.read(body, Identity.class);
     }
 }

@@ -5,7 +5,6 @@ import io.apogeemq.common.group.ConsumeType;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireEnum;
 import java.util.List;
 import java.util.Objects;
@@ -30,9 +29,5 @@ public record ConsumerData(
         Objects.requireNonNull(messageModel, "messageModel");
         Objects.requireNonNull(consumeFromWhere, "consumeFromWhere");
         subscriptionDataSet = List.copyOf(subscriptionDataSet);
-    }
-
-    public static ConsumerData read(JsonObject in) {
-        return in.as(ConsumerData.class);
     }
 }

@@ -3,8 +3,6 @@ package io.apogeemq.remoting.protocol.inspect;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.util.List;
 
@@ -34,11 +32,7 @@ public record BrokerInspection(
     /** @param quietMillis since the newest message was stored */
     @Wire.InOrder
     public record Arrivals(String topic, long inHour, long stored, long quietMillis)
-            implements BoundBody {
-        public static Arrivals read(JsonObject in) {
-            return in.as(Arrivals.class);
-        }
-    }
+            implements BoundBody {}
 
     /**
      * @param isBrokerClosed the routes have no writable queue on this broker, so all its topics count as closed
@@ -75,9 +69,5 @@ public record BrokerInspection(
         closed = List.copyOf(closed);
         expiring = List.copyOf(expiring);
         givenUp = List.copyOf(givenUp);
-    }
-
-    public static BrokerInspection fromJson(byte[] body) {
-        return WireJson.read(body, BrokerInspection.class);
     }
 }

@@ -2,10 +2,6 @@ package io.apogeemq.remoting.protocol.inspect;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.heartbeat.SubscriptionData;
 import io.apogeemq.remoting.protocol.lag.Failures;
 import java.util.List;
@@ -21,18 +17,19 @@ import java.util.List;
  * @param openDeadLetters 0 if the broker keeps no states
  * @param heldKeys some of those that messages wait for, if the group is ordered by key
  */
+@Wire.InOrder
 public record GroupInspection(
         List<Member> members,
         long connectedMillis,
         List<Lock> locks,
         List<Topic> topics,
-        boolean isQuotaUsedUp,
+        @Wire.Name("quotaUsedUp") boolean isQuotaUsedUp,
         int brokerPermission,
-        Failures failures,
-        long openDeadLetters,
+        @Wire.Inline Failures failures,
+        @Wire.Default long openDeadLetters,
         List<HeldKey> heldKeys,
         List<SetAside> setAside)
-        implements JsonBody {
+        implements BoundBody {
 
     /** @param silentMillis since its last heartbeat */
     @Wire.InOrder
@@ -46,20 +43,12 @@ public record GroupInspection(
         public Member {
             subscriptions = List.copyOf(subscriptions);
         }
-
-        public static Member read(JsonObject in) {
-            return in.as(Member.class);
-        }
     }
 
     /** @param leftMillis until it expires, unless it is renewed */
     @Wire.InOrder
     public record Lock(String topic, int queueId, String clientId, long leftMillis)
-            implements BoundBody {
-        public static Lock read(JsonObject in) {
-            return in.as(Lock.class);
-        }
-    }
+            implements BoundBody {}
 
     /**
      * @param queuesInUse readQueueNums would have to be this for the group to get all messages
@@ -81,10 +70,6 @@ public record GroupInspection(
         public Topic {
             stalls = List.copyOf(stalls);
         }
-
-        public static Topic read(JsonObject in) {
-            return in.as(Topic.class);
-        }
     }
 
     /**
@@ -102,10 +87,6 @@ public record GroupInspection(
         public FilterTrial {
             tags = List.copyOf(tags);
         }
-
-        public static FilterTrial read(JsonObject in) {
-            return in.as(FilterTrial.class);
-        }
     }
 
     /**
@@ -120,11 +101,7 @@ public record GroupInspection(
             long queueOffset,
             long millis,
             @Wire.Name("filteredOut") boolean isFilteredOut)
-            implements BoundBody {
-        public static Stall read(JsonObject in) {
-            return in.as(Stall.class);
-        }
-    }
+            implements BoundBody {}
 
     /**
      * A popped message that later ones of its key wait for.
@@ -148,11 +125,7 @@ public record GroupInspection(
             int attempts,
             int waiting,
             @Wire.Name("lookAheadFull") boolean isLookAheadFull)
-            implements BoundBody {
-        public static HeldKey read(JsonObject in) {
-            return in.as(HeldKey.class);
-        }
-    }
+            implements BoundBody {}
 
     public GroupInspection {
         setAside = List.copyOf(setAside);
@@ -160,37 +133,5 @@ public record GroupInspection(
         members = List.copyOf(members);
         locks = List.copyOf(locks);
         topics = List.copyOf(topics);
-    }
-
-    public static GroupInspection fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new GroupInspection(
-                in.arrayOrEmpty("members").toObjects(Member::read),
-                in.requireLong("connectedMillis"),
-                in.arrayOrEmpty("locks").toObjects(Lock::read),
-                in.arrayOrEmpty("topics").toObjects(Topic::read),
-                in.booleanOr("quotaUsedUp", false),
-                in.requireInt("brokerPermission"),
-                new Failures(in.longOr("delivered", 0), in.longOr("failed", 0)),
-                in.longOr("openDeadLetters", 0),
-                in.arrayOrEmpty("heldKeys").toObjects(HeldKey::read),
-                in.arrayOrEmpty("setAside").toObjects(it -> it.as(SetAside.class)));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .objects("members", members)
-                .member("connectedMillis", connectedMillis)
-                .objects("locks", locks)
-                .objects("topics", topics)
-                .member("quotaUsedUp", isQuotaUsedUp)
-                .member("brokerPermission", brokerPermission)
-                .member("delivered", failures.delivered())
-                .member("failed", failures.failed())
-                .member("openDeadLetters", openDeadLetters)
-                .objects("heldKeys", heldKeys)
-                .objects("setAside", setAside)
-                .endObject();
     }
 }

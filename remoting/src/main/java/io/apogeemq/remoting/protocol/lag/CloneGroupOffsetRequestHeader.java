@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.lag;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import io.apogeemq.remoting.command.HeaderFields;
 
 /**
  * Header of CLONE_GROUP_OFFSET (314) and of PREVIEW_CLONE_OFFSET (30052).
@@ -18,9 +17,5 @@ public record CloneGroupOffsetRequestHeader(
 
     public CloneGroupOffsetRequestHeader {
         topic = topic.strip();
-    }
-
-    public static CloneGroupOffsetRequestHeader read(HeaderFields in) {
-        return in.as(CloneGroupOffsetRequestHeader.class);
     }
 }

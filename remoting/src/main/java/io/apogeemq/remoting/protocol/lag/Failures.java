@@ -1,6 +1,9 @@
 package io.apogeemq.remoting.protocol.lag;
 
+import io.apogeemq.remoting.bind.Wire;
+
 /** How many of a group's latest deliveries have come back, for a retry or as dead letters. Immutable. */
+@Wire.Default
 public record Failures(long delivered, long failed) {
     /** Fewer deliveries prove little. */
     public static final int ENOUGH = 10;

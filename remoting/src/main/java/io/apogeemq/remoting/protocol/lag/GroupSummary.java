@@ -96,8 +96,10 @@ public record GroupSummary(
         return new GroupSummary(
                 in.requireString("group"),
                 in.arrayOrEmpty("topics").toStrings(),
-                Lag.read(in.requireObject("lag")),
-                Lag.optional(in, "members"),
+                in.requireObject("lag").as(Lag.class),
+                in.has("members")
+                        ? OptionalLong.of(in.requireLong("members"))
+                        : OptionalLong.empty(),
                 in.doubleOr("consumeTps", 0),
                 in.booleanOr("paused", false),
                 in.booleanOr("broadcasting", false),
@@ -109,7 +111,7 @@ public record GroupSummary(
                         in.has("openDeadLetters")),
                 Stream.of(Symptom.values()).filter(it -> named.contains(it.name())).toList(),
                 Throughput.readMember(in),
-                in.arrayOrEmpty("shares").toObjects(TopicShare::read));
+                in.arrayOrEmpty("shares").toObjects(TopicShare.class));
     }
 
     @Override

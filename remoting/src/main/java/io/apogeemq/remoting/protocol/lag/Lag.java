@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.lag;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.admin.QueueProgress;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -22,16 +21,17 @@ import java.util.stream.Stream;
  * @param catchUpMillis until nothing is left, at the recent pace; or {@link #NEVER}
  * @param retentionMillis until retention may delete an unconsumed message; or {@link #NEVER}
  */
+@Wire.InOrder
 public record Lag(
         long ready,
         long inFlight,
-        long lost,
-        long unreadable,
+        @Wire.Sparse long lost,
+        @Wire.Sparse long unreadable,
         OptionalLong waitingRetries,
         OptionalLong oldestAgeMillis,
         OptionalLong catchUpMillis,
         OptionalLong retentionMillis)
-        implements JsonBody {
+        implements BoundBody {
 
     /** In place of a time. */
     public static final long NEVER = Long.MAX_VALUE;
@@ -86,38 +86,6 @@ public record Lag(
         return one.isPresent() && other.isPresent()
                 ? OptionalLong.of(how.applyAsLong(one.getAsLong(), other.getAsLong()))
                 : OptionalLong.empty();
-    }
-
-    public static Lag read(JsonObject in) {
-        return new Lag(
-                in.requireLong("ready"),
-                in.requireLong("inFlight"),
-                in.longOr("lost", 0),
-                in.longOr("unreadable", 0),
-                optional(in, "waitingRetries"),
-                optional(in, "oldestAgeMillis"),
-                optional(in, "catchUpMillis"),
-                optional(in, "retentionMillis"));
-    }
-
-    static OptionalLong optional(JsonObject in, String name) {
-        return in.has(name) ? OptionalLong.of(in.requireLong(name)) : OptionalLong.empty();
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject().member("ready", ready).member("inFlight", inFlight);
-        if (lost > 0) {
-            out.member("lost", lost);
-        }
-        if (unreadable > 0) {
-            out.member("unreadable", unreadable);
-        }
-        waitingRetries.ifPresent(it -> out.member("waitingRetries", it));
-        oldestAgeMillis.ifPresent(it -> out.member("oldestAgeMillis", it));
-        catchUpMillis.ifPresent(it -> out.member("catchUpMillis", it));
-        retentionMillis.ifPresent(it -> out.member("retentionMillis", it));
-        out.endObject();
     }
 
     /** Whether messages have waited for so long, and the group needs more than 15 minutes to catch up. */

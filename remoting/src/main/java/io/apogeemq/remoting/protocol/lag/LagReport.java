@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.lag;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -37,9 +36,5 @@ public record LagReport(
                                         it.isFiltered()
                                                 ? it.queues().stream().map(it::byOffsets)
                                                 : Stream.of(it.lag())));
-    }
-
-    public static LagReport fromJson(byte[] body) {
-        return WireJson.read(body, LagReport.class);
     }
 }

@@ -29,7 +29,7 @@ public record OffsetMoves(List<OffsetMove> moves) implements JsonBody {
     public static OffsetMoves fromJson(byte[] body) {
         JsonObject in = WireJson.object(body);
         if (in.has("moves")) {
-            return new OffsetMoves(in.arrayOrEmpty("moves").toObjects(OffsetMove::read));
+            return new OffsetMoves(in.arrayOrEmpty("moves").toObjects(OffsetMove.class));
         }
         return new OffsetMoves(
                 ResetOffsetBody.fromJson(body).offsetTable().entrySet().stream()

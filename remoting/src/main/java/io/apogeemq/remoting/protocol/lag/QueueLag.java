@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.lag;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.protocol.admin.QueueProgress;
 
 /**
@@ -11,9 +10,4 @@ import io.apogeemq.remoting.protocol.admin.QueueProgress;
  */
 @Wire.InOrder
 public record QueueLag(@Wire.Name("id") int queueId, QueueProgress progress, Lag lag)
-        implements BoundBody {
-
-    public static QueueLag read(JsonObject in) {
-        return in.as(QueueLag.class);
-    }
-}
+        implements BoundBody {}

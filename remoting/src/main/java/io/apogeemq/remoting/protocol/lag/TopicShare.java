@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.lag;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import java.util.List;
 
 /** The part of a group's lag and consumption that one topic on one broker has. Immutable. */
@@ -20,9 +19,5 @@ public record TopicShare(String topic, @Wire.Default long behind, @Wire.Default 
                                         it.throughput().orElse(Throughput.NONE).consumedTps()))
                 .filter(it -> it.behind > 0 || it.consumedTps > 0)
                 .toList();
-    }
-
-    public static TopicShare read(JsonObject in) {
-        return in.as(TopicShare.class);
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.lite;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import io.apogeemq.remoting.command.HeaderFields;
 
 /**
  * Header of LIST_LITE_TOPICS (30150), which is answered with a {@link LiteTopicPage}.
@@ -20,8 +19,4 @@ public record ListLiteTopicsHeader(
         @Wire.Default(MAX_LIMIT) int limit)
         implements BoundHeader {
     public static final int MAX_LIMIT = 1000;
-
-    public static ListLiteTopicsHeader read(HeaderFields in) {
-        return in.as(ListLiteTopicsHeader.class);
-    }
 }

@@ -2,8 +2,6 @@ package io.apogeemq.remoting.protocol.lite;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
 /**
@@ -19,11 +17,7 @@ public record LiteTopicPage(
     /** @param readers the groups that subscribe to it or have an offset in it */
     public record Channel(
             String name, long minOffset, long maxOffset, long lastSendMillis, List<Reader> readers)
-            implements BoundBody {
-        public static Channel read(JsonObject in) {
-            return in.as(Channel.class);
-        }
-    }
+            implements BoundBody {}
 
     /**
      * One group in a channel.
@@ -31,13 +25,5 @@ public record LiteTopicPage(
      * @param lag includes the messages in flight
      */
     public record Reader(String group, long offset, long lag, long inFlight, List<String> clientIds)
-            implements BoundBody {
-        public static Reader read(JsonObject in) {
-            return in.as(Reader.class);
-        }
-    }
-
-    public static LiteTopicPage fromJson(byte[] body) {
-        return WireJson.read(body, LiteTopicPage.class);
-    }
+            implements BoundBody {}
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.lite;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 
 /**
  * Where a subscription begins.
@@ -29,9 +28,5 @@ public record OffsetOption(Type type, @Wire.Default long value) implements Bound
         static Type named(String name) {
             return LiteSubscription.named(Type.class, "type", name);
         }
-    }
-
-    public static OffsetOption read(JsonObject in) {
-        return in.as(OffsetOption.class);
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.namesrv;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -25,11 +24,6 @@ public record BrokerMemberGroup(
     /** Reads the reply's body, which wraps the group. */
     public static BrokerMemberGroup fromJson(byte[] body) {
         return WireJson.object(body).requireObject("brokerMemberGroup").as(BrokerMemberGroup.class);
-    }
-
-    /** Reads the group itself. */
-    public static BrokerMemberGroup read(JsonObject in) {
-        return in.as(BrokerMemberGroup.class);
     }
 
     /** The reply's body, which wraps the group. */

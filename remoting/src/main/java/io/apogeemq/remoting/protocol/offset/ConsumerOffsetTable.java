@@ -49,7 +49,7 @@ public record ConsumerOffsetTable(
                 .toMap(JsonValue::asString, JsonValue::asLong)
                 .forEach((key, offset) -> table.put(key, new TreeMap<>(Map.of(0, offset))));
         return new ConsumerOffsetTable(
-                DataVersion.read(in.objectOrEmpty("dataVersion")),
+                in.objectOrEmpty("dataVersion").as(DataVersion.class),
                 table,
                 Set.copyOf(in.arrayOrEmpty("restartedGroups").toStrings()));
     }

@@ -4,9 +4,7 @@ import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireEnum;
-import io.apogeemq.remoting.json.WireJson;
 
 /**
  * Body of SET_MESSAGE_REQUEST_MODE (401): whether the members of a group that ask the broker for their queues
@@ -35,13 +33,5 @@ public record RequestMode(
             }
             return valueOf(mode);
         }
-    }
-
-    public static RequestMode fromJson(byte[] body) {
-        return WireJson.read(body, RequestMode.class);
-    }
-
-    public static RequestMode read(JsonObject in) {
-        return in.as(RequestMode.class);
     }
 }

@@ -1,9 +1,8 @@
 package io.apogeemq.remoting.protocol.pop;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.JsonValue;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +15,8 @@ import java.util.TreeMap;
  *
  * @param byTopic by topic, then by group
  */
-public record RequestModes(Map<String, Map<String, RequestMode>> byTopic) implements JsonBody {
+public record RequestModes(@Wire.Name(MEMBER) Map<String, Map<String, RequestMode>> byTopic)
+        implements BoundBody {
     private static final String MEMBER = "messageRequestModeMap";
 
     public static RequestModes of(Collection<RequestMode> modes) {
@@ -28,18 +28,6 @@ public record RequestModes(Map<String, Map<String, RequestMode>> byTopic) implem
         return new RequestModes(byTopic);
     }
 
-    public static RequestModes read(JsonObject in) {
-        return new RequestModes(
-                in.objectOrEmpty(MEMBER)
-                        .toMap(
-                                JsonValue::asString,
-                                groups ->
-                                        groups.asObject()
-                                                .toMap(
-                                                        JsonValue::asString,
-                                                        it -> RequestMode.read(it.asObject()))));
-    }
-
     public List<RequestMode> all() {
         return byTopic.values().stream().flatMap(groups -> groups.values().stream()).toList();
     }
@@ -48,12 +36,6 @@ public record RequestModes(Map<String, Map<String, RequestMode>> byTopic) implem
     public void writeMembers(JsonOut out) {
         out.name(MEMBER).beginObject();
         byTopic.forEach(out::objectsByName);
-        out.endObject();
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        writeMembers(out.beginObject());
         out.endObject();
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.query;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireEnum;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
@@ -74,14 +73,10 @@ public record MessageState(
     }
 
     public static List<MessageState> listFromJson(byte[] body) {
-        return WireJson.object(body).arrayOrEmpty("states").toObjects(MessageState::read);
+        return WireJson.object(body).arrayOrEmpty("states").toObjects(MessageState.class);
     }
 
     public static JsonBody listToJson(List<MessageState> states) {
         return out -> out.beginObject().objects("states", states).endObject();
-    }
-
-    public static MessageState read(JsonObject in) {
-        return in.as(MessageState.class);
     }
 }

@@ -5,7 +5,6 @@ import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import java.util.Objects;
 import java.util.Set;
 
@@ -57,9 +56,5 @@ public record DeadLetterFilter(
     public static String originTopic(MessageProperties properties) {
         return properties.getOr(
                 PropertyKeys.DLQ_ORIGIN_TOPIC, properties.getOr(PropertyKeys.RETRY_TOPIC, ""));
-    }
-
-    public static DeadLetterFilter read(JsonObject in) {
-        return in.as(DeadLetterFilter.class);
     }
 }

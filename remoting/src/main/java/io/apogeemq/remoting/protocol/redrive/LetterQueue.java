@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.redrive;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 
 /**
  * Body of the reply to GET_DEAD_LETTER_STATES (30007): the dead letters of a group on one broker. They are all in the first
@@ -27,9 +26,5 @@ public record LetterQueue(long minOffset, long maxOffset, @Wire.Default LetterSt
 
     public LetterState stateOf(int queueId, long queueOffset) {
         return queueId == 0 ? states.at(queueOffset) : LetterState.OPEN;
-    }
-
-    public static LetterQueue fromJson(byte[] body) {
-        return WireJson.read(body, LetterQueue.class);
     }
 }

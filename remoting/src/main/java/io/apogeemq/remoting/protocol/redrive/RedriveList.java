@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.protocol.redrive;
 
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
 /** Body of the reply to REDRIVE_DEAD_LETTERS (30002): redrives of a group, oldest first. */
@@ -9,9 +8,5 @@ public record RedriveList(List<RedriveStatus> redrives) implements BoundBody {
 
     public RedriveList {
         redrives = List.copyOf(redrives);
-    }
-
-    public static RedriveList fromJson(byte[] body) {
-        return WireJson.read(body, RedriveList.class);
     }
 }

@@ -85,7 +85,7 @@ public record RedriveOrder(
     public static RedriveOrder read(JsonObject in) {
         return new RedriveOrder(
                 in.requireString("group"),
-                DeadLetterFilter.read(in.objectOrEmpty("filter")),
+                in.objectOrEmpty("filter").as(DeadLetterFilter.class),
                 in.stringOr("target", ""),
                 in.requireInt("messagesPerSecond"),
                 in.booleanOr("dryRun", false),

@@ -2,8 +2,6 @@ package io.apogeemq.remoting.protocol.redrive;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.Objects;
 
 /**
@@ -43,13 +41,5 @@ public record RedriveStatus(
 
     public boolean isRunning() {
         return endedMillis == 0;
-    }
-
-    public static RedriveStatus fromJson(byte[] body) {
-        return WireJson.read(body, RedriveStatus.class);
-    }
-
-    public static RedriveStatus read(JsonObject in) {
-        return in.as(RedriveStatus.class);
     }
 }

@@ -131,7 +131,7 @@ final class CompressedRegistration {
     }
 
     private RegisterBrokerBody read(int version) throws IOException {
-        DataVersion dataVersion = DataVersion.fromJson(readBlock());
+        DataVersion dataVersion = WireJson.read(readBlock(), DataVersion.class);
         Map<String, TopicConfig> topics = new LinkedHashMap<>();
         for (int left = in.readInt(); left > 0; left--) {
             take(BYTES_PER_TOPIC);
@@ -143,7 +143,7 @@ final class CompressedRegistration {
         Map<String, TopicQueueMapping> mappings = new LinkedHashMap<>();
         int mappingCount = version >= FIRST_VERSION_WITH_MAPPINGS ? readIntOrZero() : 0;
         for (int left = mappingCount; left > 0; left--) {
-            TopicQueueMapping mapping = TopicQueueMapping.read(WireJson.object(readBlock()));
+            TopicQueueMapping mapping = WireJson.read(readBlock(), TopicQueueMapping.class);
             take(BYTES_PER_QUEUE * mapping.currIdMap().size());
             mappings.put(mapping.topic(), mapping);
         }

@@ -1,10 +1,7 @@
 package io.apogeemq.remoting.protocol.register;
 
 import io.apogeemq.remoting.command.CommandHeader;
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.route.QueueData;
 import io.apogeemq.remoting.protocol.topic.TopicConfigTable;
 import java.util.List;
@@ -16,7 +13,7 @@ import java.util.List;
  * @param digest the sum of {@link #digestOf} over all topics that the broker has now
  */
 public record TopicChanges(TopicConfigTable changed, List<String> deleted, long digest)
-        implements JsonBody {
+        implements BoundBody {
 
     /** A flag in the answers to REGISTER_BROKER and QUERY_DATA_VERSION: the name server knows this request. */
     public static final String SUPPORTED = "takesChanges";
@@ -30,14 +27,6 @@ public record TopicChanges(TopicConfigTable changed, List<String> deleted, long 
                         .distinct()
                         .filter(it -> !changed.topics().containsKey(it))
                         .toList();
-    }
-
-    public static TopicChanges fromJson(byte[] body) {
-        JsonObject in = WireJson.object(body);
-        return new TopicChanges(
-                TopicConfigTable.read(in.requireObject("changed")),
-                in.arrayOrEmpty("deleted").toStrings(),
-                in.requireLong("digest"));
     }
 
     /** The header of an answer, with {@link #SUPPORTED}. */
@@ -64,14 +53,5 @@ public record TopicChanges(TopicConfigTable changed, List<String> deleted, long 
         mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;
         mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
         return mixed ^ (mixed >>> 31);
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("changed", changed)
-                .strings("deleted", deleted)
-                .member("digest", digest)
-                .endObject();
     }
 }

@@ -2,8 +2,6 @@ package io.apogeemq.remoting.protocol.replica;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.Objects;
 
@@ -31,19 +29,11 @@ public record BrokerEpochs(
     @Wire.InOrder
     public record Epoch(
             @Wire.Name("epoch") int number, long startOffset, @Wire.Default(OPEN) long endOffset)
-            implements BoundBody {
-        public static Epoch read(JsonObject in) {
-            return in.as(Epoch.class);
-        }
-    }
+            implements BoundBody {}
 
     public BrokerEpochs {
         Objects.requireNonNull(clusterName, "clusterName");
         Objects.requireNonNull(brokerName, "brokerName");
         epochs = List.copyOf(epochs);
-    }
-
-    public static BrokerEpochs fromJson(byte[] body) {
-        return WireJson.read(body, BrokerEpochs.class);
     }
 }

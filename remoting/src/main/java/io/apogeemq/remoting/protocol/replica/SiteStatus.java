@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.Optional;
 
@@ -76,9 +75,5 @@ public record SiteStatus(
 
     public boolean isStandby() {
         return following.isPresent();
-    }
-
-    public static SiteStatus fromJson(byte[] body) {
-        return WireJson.read(body, SiteStatus.class);
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.route;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,11 +35,6 @@ public record BrokerData(
     public static BrokerData of(
             String cluster, String brokerName, SortedMap<Long, String> brokerAddrs) {
         return new BrokerData(cluster, brokerName, brokerAddrs, false, "");
-    }
-
-    /** Accepts quoted and unquoted broker ids. */
-    public static BrokerData read(JsonObject in) {
-        return in.as(BrokerData.class);
     }
 
     /** The address of the master. */

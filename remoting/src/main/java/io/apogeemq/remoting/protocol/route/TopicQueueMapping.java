@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.route;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -30,9 +29,5 @@ public record TopicQueueMapping(
         Objects.requireNonNull(topic, "topic");
         Objects.requireNonNull(scope, "scope");
         currIdMap = Collections.unmodifiableSortedMap(new TreeMap<>(currIdMap));
-    }
-
-    public static TopicQueueMapping read(JsonObject in) {
-        return in.as(TopicQueueMapping.class);
     }
 }

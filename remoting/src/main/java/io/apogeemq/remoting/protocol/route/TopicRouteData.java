@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.route;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,10 +41,6 @@ public record TopicRouteData(
     /** Reads a body that is a route, in either form. */
     public static TopicRouteData fromJson(byte[] body) {
         return WireJson.read(body, TopicRouteData.class);
-    }
-
-    public static TopicRouteData read(JsonObject in) {
-        return in.as(TopicRouteData.class);
     }
 
     /** The numbers of queues in {@code orderTopicConf}, by broker and in its order. Skips invalid entries. */

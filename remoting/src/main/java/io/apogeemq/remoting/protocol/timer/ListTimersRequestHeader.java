@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.timer;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import io.apogeemq.remoting.command.HeaderFields;
 import java.util.Objects;
 
 /**
@@ -26,9 +25,5 @@ public record ListTimersRequestHeader(
 
     public ListTimersRequestHeader(String topic, long fromSecond, int most) {
         this(topic, fromSecond, most, false);
-    }
-
-    public static ListTimersRequestHeader read(HeaderFields in) {
-        return in.as(ListTimersRequestHeader.class);
     }
 }

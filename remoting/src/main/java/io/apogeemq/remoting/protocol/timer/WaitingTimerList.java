@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.timer;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
 /**
@@ -21,9 +20,5 @@ public record WaitingTimerList(
 
     public WaitingTimerList {
         timers = List.copyOf(timers);
-    }
-
-    public static WaitingTimerList fromJson(byte[] body) {
-        return WireJson.read(body, WaitingTimerList.class);
     }
 }

@@ -56,13 +56,13 @@ public record TopicConfigTable(
     /** Reads everything but the topics, which the caller has read. */
     public static TopicConfigTable read(JsonObject in, Map<String, TopicConfig> topics) {
         return new TopicConfigTable(
-                DataVersion.read(in.objectOrEmpty("dataVersion")),
+                in.objectOrEmpty("dataVersion").as(DataVersion.class),
                 topics,
-                DataVersion.read(in.objectOrEmpty("mappingDataVersion")),
+                in.objectOrEmpty("mappingDataVersion").as(DataVersion.class),
                 in.objectOrEmpty("topicQueueMappingInfoMap")
                         .toMap(
                                 key -> key.asString(),
-                                value -> TopicQueueMapping.read(value.asObject())));
+                                value -> value.asObject().as(TopicQueueMapping.class)));
     }
 
     private static Map<String, TopicConfig> readTopics(JsonObject table) {

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.topic;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 
 /**
  * The offset range of one queue of a topic.
@@ -14,9 +13,4 @@ public record TopicOffset(
         long minOffset,
         long maxOffset,
         long lastUpdateTimestamp) // ms, store time of the last message
-        implements BoundBody {
-
-    public static TopicOffset read(JsonObject in) {
-        return in.as(TopicOffset.class);
-    }
-}
+        implements BoundBody {}

@@ -3,8 +3,6 @@ package io.apogeemq.remoting.protocol.topic;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,13 +18,5 @@ public record TopicStatsTable(
 
     public TopicStatsTable {
         offsetTable = Collections.unmodifiableSortedMap(new TreeMap<>(offsetTable));
-    }
-
-    public static TopicStatsTable fromJson(byte[] body) {
-        return WireJson.read(body, TopicStatsTable.class);
-    }
-
-    public static TopicStatsTable read(JsonObject in) {
-        return in.as(TopicStatsTable.class);
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.transaction;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import io.apogeemq.remoting.command.HeaderFields;
 import java.util.Objects;
 
 /**
@@ -40,9 +39,5 @@ public record CheckTransactionStateRequestHeader(
                 COMMIT_ONLY + msgId,
                 offsetMsgId,
                 brokerName);
-    }
-
-    public static CheckTransactionStateRequestHeader read(HeaderFields in) {
-        return in.as(CheckTransactionStateRequestHeader.class);
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.transaction;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import java.util.Objects;
 
 /**
@@ -30,9 +29,5 @@ public record OpenTransaction(
         Objects.requireNonNull(producerGroup, "producerGroup");
         Objects.requireNonNull(msgId, "msgId");
         Objects.requireNonNull(offsetMsgId, "offsetMsgId");
-    }
-
-    public static OpenTransaction read(JsonObject in) {
-        return in.as(OpenTransaction.class);
     }
 }

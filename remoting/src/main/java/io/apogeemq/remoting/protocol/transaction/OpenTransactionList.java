@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.transaction;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
 /**
@@ -22,9 +21,5 @@ public record OpenTransactionList(
 
     public OpenTransactionList {
         transactions = List.copyOf(transactions);
-    }
-
-    public static OpenTransactionList fromJson(byte[] body) {
-        return WireJson.read(body, OpenTransactionList.class);
     }
 }

@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.user;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
 /**
@@ -27,9 +26,5 @@ public record AccessExplanation(
     public AccessExplanation {
         overruled = List.copyOf(overruled);
         notes = List.copyOf(notes);
-    }
-
-    public static AccessExplanation fromJson(byte[] body) {
-        return WireJson.read(body, AccessExplanation.class);
     }
 }

@@ -11,8 +11,6 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,10 +26,6 @@ public record AclInfo(@Wire.Default String subject, List<Policy> policies) imple
     public record Policy(@Wire.Sparse String policyType, List<Entry> entries) implements BoundBody {
         public Policy {
             entries = List.copyOf(entries);
-        }
-
-        public static Policy read(JsonObject in) {
-            return in.as(Policy.class);
         }
 
         private JsonBody inFull() {
@@ -53,10 +47,6 @@ public record AclInfo(@Wire.Default String subject, List<Policy> policies) imple
         public Entry {
             actions = List.copyOf(actions);
             sourceIps = List.copyOf(sourceIps);
-        }
-
-        public static Entry read(JsonObject in) {
-            return in.as(Entry.class);
         }
 
         private static Entry of(Rule rule) {
@@ -101,14 +91,6 @@ public record AclInfo(@Wire.Default String subject, List<Policy> policies) imple
             }
         }
         return new AclInfo(subjectOf(username), policies);
-    }
-
-    public static AclInfo fromJson(byte[] body) {
-        return WireJson.read(body, AclInfo.class);
-    }
-
-    public static AclInfo read(JsonObject in) {
-        return in.as(AclInfo.class);
     }
 
     public static String subjectOf(String username) {

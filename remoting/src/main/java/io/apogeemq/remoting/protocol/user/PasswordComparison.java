@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.user;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
 /**
@@ -17,9 +16,5 @@ public record PasswordComparison(
         implements BoundBody {
     public PasswordComparison {
         users = List.copyOf(users);
-    }
-
-    public static PasswordComparison fromJson(byte[] body) {
-        return WireJson.read(body, PasswordComparison.class);
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.user;
 import io.apogeemq.common.access.UserType;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 
 /**
@@ -36,14 +35,6 @@ public record UserInfo(
     public static UserInfo of(
             String username, String password, String userType, String userStatus) {
         return new UserInfo(username, password, userType, userStatus, false, false, "");
-    }
-
-    public static UserInfo fromJson(byte[] body) {
-        return WireJson.read(body, UserInfo.class);
-    }
-
-    public static UserInfo read(JsonObject in) {
-        return in.as(UserInfo.class);
     }
 
     public boolean isSuper() {

@@ -64,7 +64,7 @@ class CopyJobBodiesTest {
                             random.nextInt(),
                             random.nextBoolean(),
                             random.nextBoolean()),
-                    DivertOrder::fromJson);
+                    body -> WireJson.read(body, DivertOrder.class));
         }
     }
 

@@ -38,7 +38,7 @@ class GrowthBodiesTest {
                     new PendingWork(
                             random.nextLong(), i, random.nextLong(), List.of(topic), text());
 
-            assertEquals(step, GrowthStep.fromJson(step.toJson()), "seed " + SEED);
+            assertEquals(step, WireJson.read(step.toJson(), GrowthStep.class), "seed " + SEED);
             assertEquals(
                     plans, WireJson.read(plans.toJson(), GrowthPlanList.class), "seed " + SEED);
             assertEquals(work, WireJson.read(work.toJson(), PendingWork.class), "seed " + SEED);
@@ -51,7 +51,10 @@ class GrowthBodiesTest {
             byte[] whole = step().toJson();
             byte[] part = Arrays.copyOf(whole, random.nextInt(whole.length));
 
-            assertThrows(WireJsonException.class, () -> GrowthStep.fromJson(part), "seed " + SEED);
+            assertThrows(
+                    WireJsonException.class,
+                    () -> WireJson.read(part, GrowthStep.class),
+                    "seed " + SEED);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.topic.MessageQueue;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.QueueProgress;
 import io.apogeemq.remoting.protocol.admin.ResetOffsetBody;
 import java.util.List;
@@ -76,7 +77,7 @@ class LagBodiesTest {
                                             maybe(),
                                             maybe())));
 
-            assertEquals(report, LagReport.fromJson(report.toJson()), "seed " + seed);
+            assertEquals(report, WireJson.read(report.toJson(), LagReport.class), "seed " + seed);
             assertEquals(moves, OffsetMoves.fromJson(moves.toJson()), "seed " + seed);
             assertEquals(
                     moves.withoutDetails(),
