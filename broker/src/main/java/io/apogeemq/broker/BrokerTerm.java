@@ -275,7 +275,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             var letters = new DeadLetterFeature(core).table();
             var copyJobs = new CopyJobFeature(core, delays, pops, letters);
             new LongRetentions(core, archive, new RetentionFeature(core, copyJobs).retentions());
-            new GrowthFeature(core, delays);
+            new GrowthFeature(core);
             var lookup = new LookupFeature(core, delays, transactions, pops, letters);
             new QueryFeature(host, state, this::masterAtThisSite, lookup::delayed);
             var otherSite = new Rejoining(host, site);

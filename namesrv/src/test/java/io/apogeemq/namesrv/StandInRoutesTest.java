@@ -65,16 +65,13 @@ class StandInRoutesTest {
     }
 
     @Test
-    void ourProgramsOfEveryReleaseSeeThatTheMasterIsMissing() {
+    void onlyOurProgramsSeeThatTheMasterIsMissing() {
         CommandHeader standard = with(APACHE, "acceptStandardJsonOnly", true);
-        CommandHeader earlierRelease = with(standard, "__ZONE_MODE", false);
 
         assertEquals("", master(new GetRouteInfoRequestHeader("T", true, "", false)));
-        assertEquals("", master(earlierRelease));
         assertEquals("h2:1", master(standard));
-        assertEquals(
-                "h2:1", master(with(APACHE, "__ZONE_MODE", false)), "an old gateway passes it on");
-        assertEquals("h2:1", master(with(earlierRelease, "realMasters", false)));
+        assertEquals("h2:1", master(with(standard, "__ZONE_MODE", false)));
+        assertEquals("h2:1", master(with(standard, "realMasters", false)));
     }
 
     @Test

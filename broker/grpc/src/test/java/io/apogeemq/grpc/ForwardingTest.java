@@ -168,7 +168,10 @@ class ForwardingTest {
     void aSendIsHeldWhileItsMasterLacksSlaves() {
         RequestRefused tooFew = Reason.TOO_FEW_REPLICAS.refusal("1 of 2");
         script.add(reply -> reply.fail(tooFew));
-        script.add(reply -> reply.fail(tooFew.responseCode(), tooFew.getMessage())); // as 0.5.0
+        script.add(
+                reply ->
+                        reply.fail(
+                                tooFew.responseCode(), tooFew.getMessage())); // without the field
 
         assertEquals(Code.OK, send().getCode());
         assertEquals(3, senders.size());
@@ -289,7 +292,7 @@ class ForwardingTest {
         assertEquals(List.of(0b110L), further);
     }
 
-    /** As a master of 0.6.0, or Apache's. */
+    /** As Apache's master does. */
     @Test
     void aMasterThatIgnoresFurtherAcknowledgementsGetsEachAlone() {
         assertEquals(List.of(Code.OK, Code.OK, Code.OK), acknowledgeThree());

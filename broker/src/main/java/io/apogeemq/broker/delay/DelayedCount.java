@@ -80,13 +80,13 @@ public final class DelayedCount {
     }
 
     /** All timers below this queue offset are taken in. */
-    public long timersFrom() {
+    private long timersFrom() {
         long end = store.maxOffset(TopicName.TIMER_WHEEL, 0);
         return Math.max(0, end - deliveries.timers().notTakenIn());
     }
 
     /** Those that LIST_TIMERS does not show by default: in delay levels, and timers from this queue offset on. */
-    public long unlisted(Holdings.Scope scope, long timersFrom) {
+    private long unlisted(Holdings.Scope scope, long timersFrom) {
         String topic = scope.topic();
         Deadline deadline = Deadline.after(READ_TIME, clock);
 

@@ -12,7 +12,6 @@ import static io.apogeemq.remoting.code.RequestCode.PUT_SETTINGS;
 import static io.apogeemq.remoting.code.RequestCode.RECORD_GROWTH_STEP;
 
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.common.access.Action;
@@ -47,7 +46,7 @@ public final class GrowthFeature {
                         all.forEach(it -> rights.requireGroup(it.group(), List.of(Action.UPDATE)));
                     });
 
-    public GrowthFeature(Core core, DelayFeature delays) {
+    public GrowthFeature(Core core) {
         FeatureHost host = core.host();
         String name = host.identity().brokerName();
         var plans =
@@ -64,7 +63,7 @@ public final class GrowthFeature {
         core.holds(plans.name()).deletedWithTopic(plans::entriesForDeleted);
 
         var steps = new StepProcessor(core, plans);
-        var held = host.onMaster(() -> new HoldingsProcessor(core, plans, delays.waiting()));
+        var held = host.onMaster(() -> new HoldingsProcessor(core, plans));
         Permission looking = Permission.cluster(GET);
         host.serve(GET_GROWTH_PLANS, steps::list, Permission.WITHIN_SIGHT, ADMIN, ANY_ROLE);
         host.serve(RECORD_GROWTH_STEP, steps::record, Permission.SUPER_USER, ADMIN, MASTER);

@@ -1,7 +1,6 @@
 package io.apogeemq.broker.growth;
 
 import io.apogeemq.broker.core.Core;
-import io.apogeemq.broker.delay.DelayedCount;
 import io.apogeemq.broker.group.GroupFeature;
 import io.apogeemq.broker.offset.Progress;
 import io.apogeemq.broker.topic.TopicFeature;
@@ -43,16 +42,14 @@ final class HoldingsProcessor {
     private final Progress progress;
     private final Core core;
     private final GrowthPlans plans;
-    private final DelayedCount delayed;
 
-    HoldingsProcessor(Core core, GrowthPlans plans, DelayedCount delayed) {
+    HoldingsProcessor(Core core, GrowthPlans plans) {
         this.core = core;
         this.store = core.host().store();
         this.topics = core.topics();
         this.groups = core.groups();
         this.progress = core.progress();
         this.plans = plans;
-        this.delayed = delayed;
     }
 
     void putSettings(RemotingCommand request, Reply reply) {
@@ -87,11 +84,6 @@ final class HoldingsProcessor {
 
     void queues(RemotingCommand request, Reply reply) {
         var asked = request.fields().as(PendingWorkRequestHeader.class);
-        // For earlier releases of mqadmin.
-        long waiting =
-                asked.timersFrom() < 0
-                        ? 0
-                        : delayed.unlisted(plans.scope(asked.topic()), asked.timersFrom());
         List<TopicWork> found = new ArrayList<>();
         String continueAfter = "";
         long size = 0;
@@ -107,8 +99,7 @@ final class HoldingsProcessor {
             size += work.ends().size() * (2L + work.groups().size());
         }
         long sends = core.stats().counters().sentTotal();
-        reply.succeedWith(
-                new PendingWork(sends, waiting, delayed.timersFrom(), found, continueAfter));
+        reply.succeedWith(new PendingWork(sends, 0, 0, found, continueAfter));
     }
 
     private List<TopicConfig> wanted(PendingWorkRequestHeader asked) {
@@ -158,7 +149,6 @@ final class HoldingsProcessor {
                 byQueue(config, id -> store.nextOffset(topic, id)),
                 sharing,
                 broadcasting,
-                names.stream().filter(group -> groups.locks().isLocked(group, topic)).toList(),
                 names.stream()
                         .filter(group -> groups.configs().isReadForbidden(group, topic))
                         .toList(),

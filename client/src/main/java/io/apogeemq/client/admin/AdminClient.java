@@ -67,7 +67,7 @@ public final class AdminClient implements AutoCloseable {
         this.deadLetters = new DeadLetters(calls, topics);
         this.flowControl = new FlowControl(calls, cluster, topics, groups);
         this.copyJobs = new CopyJobs(calls);
-        this.growth = new Growth(calls, transactions);
+        this.growth = new Growth(calls);
         this.users = new Users(calls);
         this.sites = new Sites(calls);
     }

@@ -11,9 +11,7 @@ import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.growth.SettingScope;
 import io.apogeemq.remoting.protocol.growth.TopicWork;
 import io.apogeemq.remoting.protocol.growth.Work;
-import io.apogeemq.remoting.protocol.timer.WaitingTimerList;
 import io.apogeemq.remoting.protocol.topic.TopicHeader;
-import io.apogeemq.remoting.protocol.transaction.OpenTransactionList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,24 +22,11 @@ import java.util.Optional;
  */
 public final class Growth {
     private static final String AFTER_ALL_TOPICS = "~";
-    private static final int PAGE = 1000;
-
-    /**
-     * Messages that a broker has accepted, and has yet to put into their topic. A number is 0 only if
-     * there are none; any other is an estimate.
-     *
-     * @param delayed includes retries
-     */
-    public record Undelivered(long delayed, long transactions) {}
 
     private final AdminCalls calls;
-    private final Timers timers;
-    private final Transactions transactions;
 
-    Growth(AdminCalls calls, Transactions transactions) {
+    Growth(AdminCalls calls) {
         this.calls = calls;
-        this.timers = new Timers(calls);
-        this.transactions = transactions;
     }
 
     /** The plans in which a broker takes part. Slaves answer too. */
@@ -51,7 +36,7 @@ public final class Growth {
                 .plans();
     }
 
-    /** The plan of one topic, or of {@link GrowthPlan#WHOLE_BROKER}. Earlier releases answer with all plans. */
+    /** The plan of one topic, or of {@link GrowthPlan#WHOLE_BROKER}. */
     public Optional<GrowthPlan> plan(String brokerAddress, String topic) {
         return calls
                 .ask(
@@ -62,7 +47,6 @@ public final class Growth {
                 .as(GrowthPlanList.class)
                 .plans()
                 .stream()
-                .filter(it -> it.topic().equals(topic))
                 .findAny();
     }
 
@@ -93,8 +77,7 @@ public final class Growth {
 
     /** Empty if the broker does not have the topic, or it is a system topic. */
     public Optional<TopicWork> topic(String masterAddress, String topic) {
-        return ask(masterAddress, topic, "", PendingWorkRequestHeader.NO_DELAYED).topics().stream()
-                .findFirst();
+        return ask(masterAddress, topic, "").topics().stream().findFirst();
     }
 
     /** All topics of a broker but the system topics, by name. */
@@ -102,7 +85,7 @@ public final class Growth {
         List<TopicWork> all = new ArrayList<>();
         String after = "";
         do {
-            PendingWork part = ask(masterAddress, "", after, PendingWorkRequestHeader.NO_DELAYED);
+            PendingWork part = ask(masterAddress, "", after);
             all.addAll(part.topics());
             after = part.continueAfter();
         } while (!after.isEmpty());
@@ -154,56 +137,11 @@ public final class Growth {
 
     /** Number of messages that a broker has taken since its start. */
     public long sends(String masterAddress) {
-        return counters(masterAddress, "", PendingWorkRequestHeader.NO_DELAYED).sends();
+        return ask(masterAddress, "", AFTER_ALL_TOPICS).sends();
     }
 
-    /**
-     * A part of {@link #unfinished}, which brokers of earlier releases tell too.
-     *
-     * @param topic empty: all
-     */
-    public Undelivered undelivered(String masterAddress, String topic) {
-        long open = openTransactions(masterAddress, topic);
-        // A timer that is put off while the list is read comes back behind this offset.
-        long timersFrom =
-                counters(masterAddress, topic, PendingWorkRequestHeader.NO_DELAYED).timersFrom();
-        long listed = listedTimers(masterAddress, topic);
-        return new Undelivered(listed + counters(masterAddress, topic, timersFrom).delayed(), open);
-    }
-
-    private long openTransactions(String address, String topic) {
-        if (topic.isEmpty()) {
-            return transactions.open(address, 0, 1).open();
-        }
-        long found = 0;
-        long next = 0;
-        while (found == 0 && next != OpenTransactionList.END) {
-            OpenTransactionList part = transactions.open(address, next, PAGE);
-            found = part.transactions().stream().filter(it -> it.topic().equals(topic)).count();
-            next = part.nextOffset();
-        }
-        return found;
-    }
-
-    /** The list leaves out what is recalled, or meant for a deleted topic. */
-    private long listedTimers(String address, String topic) {
-        long next = 0;
-        while (next != WaitingTimerList.END) {
-            WaitingTimerList part = timers.waiting(address, topic, next, PAGE);
-            if (!part.timers().isEmpty()) {
-                return Math.max(part.timers().size(), topic.isEmpty() ? part.waiting() : 0);
-            }
-            next = part.nextSecond();
-        }
-        return 0;
-    }
-
-    private PendingWork counters(String address, String topic, long timersFrom) {
-        return ask(address, topic, AFTER_ALL_TOPICS, timersFrom);
-    }
-
-    private PendingWork ask(String address, String topic, String after, long timersFrom) {
-        var header = new PendingWorkRequestHeader(topic, after, timersFrom);
+    private PendingWork ask(String address, String topic, String after) {
+        var header = new PendingWorkRequestHeader(topic, after);
         return calls.ask("the pending work", address, RequestCode.GET_PENDING_WORK, header)
                 .as(PendingWork.class);
     }

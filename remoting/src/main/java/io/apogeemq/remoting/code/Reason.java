@@ -8,7 +8,7 @@ import static io.apogeemq.remoting.code.ResponseCode.SYSTEM_ERROR;
  * A refusal that another server acts on, and whose response code has other meanings too. The answer
  * names it in the field {@value #FIELD}.
  *
- * <p>Servers up to 0.5.0 neither send nor read that field. They go by the start of the remark, so
+ * <p>RocketMQ's servers don't send that field, and our client goes by the start of the remark, so
  * these texts must stay. {@link Remarks} has the texts for which no field exists.
  */
 public enum Reason {

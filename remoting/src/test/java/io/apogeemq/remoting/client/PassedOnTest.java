@@ -29,7 +29,7 @@ class PassedOnTest {
         "14, 'this master has lost its lease', false",
         "1, 'it is not known whether it takes effect', false"
     })
-    void theTextDecidesForAnOlderMaster(int code, String remark, boolean isTurnedAway) {
+    void theTextDecidesWithoutTheField(int code, String remark, boolean isTurnedAway) {
         assertEquals(isTurnedAway, PassedOn.isTurnedAway(RemotingCommand.response(code, remark)));
     }
 
@@ -37,11 +37,6 @@ class PassedOnTest {
     void theFieldDecidesWhateverTheText() {
         assertTrue(PassedOn.isTurnedAway(received("other words", "SLAVE")));
         assertFalse(PassedOn.isTurnedAway(received(Reason.SLAVE.text(), "OF_A_LATER_RELEASE")));
-    }
-
-    @Test
-    void anOlderRelayTakesAMasterThatHandsOverForASlave() {
-        assertTrue(Reason.HANDING_OVER.text().startsWith("this broker is a slave: "));
     }
 
     @Test

@@ -117,7 +117,7 @@ public record Census(
         Set<String> retired =
                 servers.gone().stream()
                         .flatMap(it -> it.answer().stream())
-                        .flatMap(Census::retiredAt)
+                        .flatMap(it -> it.retired().stream())
                         .collect(Collectors.toUnmodifiableSet());
         missing.keySet().removeAll(retired);
         return new Census(
@@ -255,14 +255,6 @@ public record Census(
                                 .forEach(it -> clusters.putIfAbsent(it.brokerName(), ANY_CLUSTER)));
         told.forEach(one -> one.names().forEach(it -> clusters.put(it.brokerName(), it.cluster())));
         return clusters;
-    }
-
-    static Stream<String> retiredAt(GoneBrokers told) {
-        return told.knowsRetired()
-                ? told.retired().stream()
-                : told.names().stream()
-                        .filter(GoneBrokers.Name::wasClosed)
-                        .map(GoneBrokers.Name::brokerName);
     }
 
     /** Controllers may serve several clusters. Empty for a set whose master runs with other NameServers. */

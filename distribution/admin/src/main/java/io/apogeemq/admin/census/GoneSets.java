@@ -35,7 +35,7 @@ public final class GoneSets {
                 .flatMap(it -> it.names().stream())
                 .filter(it -> isClusterMeant.test(it.cluster()))
                 .forEach(it -> names.add(it.brokerName()));
-        told.stream().flatMap(Census::retiredAt).forEach(names::remove);
+        told.stream().flatMap(it -> it.retired().stream()).forEach(names::remove);
         registered.forEach(it -> names.remove(it.brokerName()));
         return List.copyOf(names);
     }

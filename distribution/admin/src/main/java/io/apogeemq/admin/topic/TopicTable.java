@@ -149,11 +149,13 @@ final class TopicTable {
             List<Part> open = all.stream().filter(it -> it.summary.perm() != 0).toList();
             List<Part> parts = open.isEmpty() ? all : open;
             List<TopicSummary> sets = parts.stream().map(Part::summary).toList();
+            boolean isCounted =
+                    sets.stream().noneMatch(it -> it.messages() == TopicSummary.UNKNOWN);
             return new Row(
                     sets.get(0).topic(),
                     sets.get(0).messageType(),
                     sets.stream().mapToInt(it -> Math.max(it.readQueues(), it.writeQueues())).sum(),
-                    sets.stream().noneMatch(it -> it.messages() == TopicSummary.UNKNOWN),
+                    isCounted,
                     sets.stream().mapToLong(TopicSummary::messages).sum(),
                     sets.stream().mapToDouble(TopicSummary::putTps).sum(),
                     parts.stream()
@@ -166,7 +168,7 @@ final class TopicTable {
                                             sets.stream()
                                                     .mapToDouble(TopicSummary::putBytesPerSecond)
                                                     .sum()))
-                            .filter(any -> sets.stream().allMatch(TopicSummary::hasBytes)));
+                            .filter(any -> isCounted));
         }
 
         @Override

@@ -38,16 +38,13 @@ public record Topic(
                 QueuePermission.isWritable(row.perm()) ? row.writeQueues() : 0,
                 isCounted ? OptionalLong.of(row.messages()) : OptionalLong.empty(),
                 isCounted ? OptionalDouble.of(row.putTps()) : OptionalDouble.empty(),
-                row.hasBytes() ? OptionalLong.of(row.bytes()) : OptionalLong.empty(),
-                row.hasBytes()
-                        ? OptionalDouble.of(row.putBytesPerSecond())
-                        : OptionalDouble.empty());
+                isCounted ? OptionalLong.of(row.bytes()) : OptionalLong.empty(),
+                isCounted ? OptionalDouble.of(row.putBytesPerSecond()) : OptionalDouble.empty());
     }
 
     /** The same topic on the brokers of both. A sum with an unknown part is unknown. */
     Topic plus(Topic other) {
         boolean isCounted = messages.isPresent() && other.messages.isPresent();
-        boolean hasBytes = bytes.isPresent() && other.bytes.isPresent();
         return new Topic(
                 name,
                 kind,
@@ -61,10 +58,10 @@ public record Topic(
                 isCounted
                         ? OptionalDouble.of(inTps.getAsDouble() + other.inTps.getAsDouble())
                         : OptionalDouble.empty(),
-                hasBytes
+                isCounted
                         ? OptionalLong.of(bytes.getAsLong() + other.bytes.getAsLong())
                         : OptionalLong.empty(),
-                hasBytes
+                isCounted
                         ? OptionalDouble.of(
                                 inBytesPerSecond.getAsDouble()
                                         + other.inBytesPerSecond.getAsDouble())

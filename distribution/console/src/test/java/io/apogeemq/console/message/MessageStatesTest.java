@@ -180,7 +180,7 @@ class MessageStatesTest {
         }
         assertEquals(ids, paged);
         assertTrue(http.text("/timers?topic=" + topic).contains("Delay level 6"));
-        // Earlier releases of mqadmin count the levels themselves.
+        // Without withDelayLevels, only the timer is listed.
         assertEquals(1, cluster.admin().timers().next(master(), topic, 0, 10).timers().size());
     }
 

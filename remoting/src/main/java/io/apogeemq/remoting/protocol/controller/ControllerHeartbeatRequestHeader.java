@@ -74,7 +74,7 @@ public record ControllerHeartbeatRequestHeader(
 
     /** How far the broker of a node has come since it was started. */
     public enum Standing {
-        /** It runs on no node, or in an earlier release. */
+        /** It runs on no node. */
         ELSEWHERE,
         STARTING,
         /** It starts with a store from a backup. */

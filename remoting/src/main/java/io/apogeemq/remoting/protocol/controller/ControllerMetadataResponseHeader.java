@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * leader its fields are empty.
  *
  * @param peers {@code id:host:port;} for each member
- * @param term of Raft; 0 from RocketMQ's controllers and older ones of ours
+ * @param term of Raft; 0 from RocketMQ's controllers
  * @param isNewcomer whether it began without data, and has no vote yet
  */
 public record ControllerMetadataResponseHeader(

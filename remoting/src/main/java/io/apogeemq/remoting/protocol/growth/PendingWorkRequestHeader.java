@@ -8,11 +8,6 @@ import io.apogeemq.remoting.command.BoundHeader;
  *
  * @param topic empty: all
  * @param after only topics whose names sort behind this
- * @param timersFrom as in an earlier answer, to have delayed messages counted; or {@link #NO_DELAYED}
  */
 @Wire.Default
-public record PendingWorkRequestHeader(
-        String topic, String after, @Wire.Default(NO_DELAYED) long timersFrom)
-        implements BoundHeader {
-    public static final long NO_DELAYED = -1;
-}
+public record PendingWorkRequestHeader(String topic, String after) implements BoundHeader {}

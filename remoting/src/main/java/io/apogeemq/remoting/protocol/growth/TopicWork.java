@@ -19,7 +19,6 @@ import java.util.stream.Stream;
  * @param ends offset of the next message, by queue id; counts those that consumers can't see yet
  * @param groups those with offsets or a subscription, but for the broadcasting ones
  * @param broadcasting connected groups whose members keep their own offsets
- * @param locking groups that hold the lock of a queue; for earlier releases of mqadmin
  * @param paused groups that may not read the topic
  * @param owner the group for which each broker makes this topic by itself, if any
  */
@@ -29,7 +28,6 @@ public record TopicWork(
         List<Long> ends,
         List<GroupOffsets> groups,
         List<String> broadcasting,
-        List<String> locking,
         List<String> paused,
         Optional<String> owner)
         implements JsonBody {
@@ -40,7 +38,6 @@ public record TopicWork(
         ends = List.copyOf(ends);
         groups = List.copyOf(groups);
         broadcasting = List.copyOf(broadcasting);
-        locking = List.copyOf(locking);
         paused = List.copyOf(paused);
     }
 
@@ -88,7 +85,6 @@ public record TopicWork(
                 in.arrayOrEmpty("ends").toList(JsonValue::asLong),
                 in.arrayOrEmpty("groups").toObjects(GroupOffsets.class),
                 in.arrayOrEmpty("broadcasting").toStrings(),
-                in.arrayOrEmpty("locking").toStrings(),
                 in.arrayOrEmpty("paused").toStrings(),
                 Optional.of(in.stringOr("owner", "")).filter(it -> !it.isEmpty()));
     }
@@ -101,7 +97,6 @@ public record TopicWork(
                 .member("config", TopicConfigJson.body(config))
                 .integers("ends", ends)
                 .objects("groups", groups)
-                .strings("locking", locking)
                 .memberUnlessEmpty("owner", owner.orElse(""))
                 .strings("paused", paused)
                 .endObject();

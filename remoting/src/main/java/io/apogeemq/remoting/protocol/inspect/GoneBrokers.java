@@ -12,7 +12,7 @@ import java.util.List;
  *
  * @param waiting brokers that run, but have no role to register with
  * @param retired names that an operator has given up, whether this name server has known them or not
- * @param knowsRetired false in release 0.5, which only tells whether a name was closed
+ * @param knowsRetired always true; without it, the mqadmin of 0.9 ignores {@code retired}
  */
 public record GoneBrokers(
         List<Name> names,

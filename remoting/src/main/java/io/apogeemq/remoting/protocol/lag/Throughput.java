@@ -31,7 +31,6 @@ public record Throughput(double inTps, double consumedTps) implements JsonBody {
         return new Throughput(inTps + other.inTps, consumedTps + other.consumedTps);
     }
 
-    /** Empty for an older broker. */
     static Optional<Throughput> readMember(JsonObject row) {
         return row.optional("throughput", Throughput::read);
     }

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param isBroadcasting whether the members keep their own offsets: then the counts refer to the
  *     last reset or the start of the queue, and the times are unknown
  * @param isFiltered whether the members have a filter: then the counts leave out what it does not
- *     want, as far as the broker knows. Older brokers count all messages
+ *     want, as far as the broker knows
  * @param isPopping whether the group pops the topic: then {@code inFlight} counts the messages that consumers have
  *     leased, and {@code waitingRetries} those whose invisible time they have changed
  * @param throughput empty if the broker does not measure it

@@ -14,10 +14,10 @@ public record RedriveRequestHeader(String action, String group) implements Bound
     /** Start a redrive; the body is a {@link RedriveOrder}. Answered with the new redrive. */
     public static final String START = "start";
 
-    /** Like {@link #START}, for an order with a source broker. Earlier releases would ignore that, and refuse this. */
+    /** Like {@link #START}, for an order with a source broker. */
     public static final String FETCH = "fetch";
 
-    /** Like both, for an order that takes only open letters. Earlier releases would send the others too, and refuse this. */
+    /** Like both, for an order that takes only open letters. */
     public static final String START_OPEN = "start-open";
 
     /** Report the latest redrives of the group. */

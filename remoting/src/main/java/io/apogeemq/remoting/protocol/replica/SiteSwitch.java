@@ -50,8 +50,7 @@ public record SiteSwitch(
         /** An operator has made a site the standby, and given up what the active one lacks. */
         REJOINED,
         /**
-         * An active site has learned of a later promotion of the other one. It is written as a marked HANDED_OVER, so
-         * that earlier releases also stop and keep their log.
+         * An active site has learned of a later promotion of the other one. It is stored as a marked HANDED_OVER.
          */
         REPLACED
     }

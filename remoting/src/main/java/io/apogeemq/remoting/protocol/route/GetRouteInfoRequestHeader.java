@@ -37,14 +37,7 @@ public record GetRouteInfoRequestHeader(
                 in.booleanOr("acceptStandardJsonOnly", false),
                 in.stringOr("__ZONE_NAME", ""),
                 in.booleanOr("__ZONE_MODE", false),
-                in.booleanOr("realMasters", isFromOurProgram(in)));
-    }
-
-    /** Up to 0.7.0 they don't say what they want. Nobody else sends a zone mode without a zone. */
-    private static boolean isFromOurProgram(HeaderFields in) {
-        return in.booleanOr("acceptStandardJsonOnly", false)
-                && in.has("__ZONE_MODE")
-                && !in.has("__ZONE_NAME");
+                in.booleanOr("realMasters", false));
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.Objects;
  * @param topic that the messages are for; empty: all
  * @param fromSecond first due second, since 1970; 0: the next one
  * @param most maximum number of messages in the answer; the broker may return fewer
- * @param withDelayLevels whether messages with a delay level are listed too; earlier releases ignore it
+ * @param withDelayLevels whether messages with a delay level are listed too
  */
 public record ListTimersRequestHeader(
         @Wire.Sparse String topic,

@@ -11,7 +11,7 @@ import java.util.Objects;
  * @param topic where it is delivered
  * @param msgId unique key of the message
  * @param recallHandle empty if it has a delay level
- * @param offsetMsgId of the record that waits; empty from an earlier release
+ * @param offsetMsgId of the record that waits
  * @param delayLevel 0 if it has a delivery time
  */
 @Wire.Default

@@ -63,11 +63,6 @@ public record TopicSummary(
                 perSecond);
     }
 
-    /** Each message takes some bytes, so a topic with messages but no bytes is of an earlier release. */
-    public boolean hasBytes() {
-        return messages == 0 || bytes > 0;
-    }
-
     public static TopicSummary read(JsonObject in) {
         return in.as(TopicSummary.class);
     }

@@ -31,7 +31,6 @@ class GrowthBodiesTest {
                             offsets(),
                             groups(),
                             List.of(text()),
-                            List.of(),
                             List.of(text()),
                             Optional.of("G"));
             var work =

@@ -16,7 +16,7 @@ class SiteSwitchOrderTest {
     }
 
     @Test
-    void anEarlierReleaseReadsAReplacementAsAHandOver() {
+    void aReplacementIsStoredAsAMarkedHandOver() {
         SiteSwitch forced = stored("FORCED", "b", 100);
         SiteSwitch replaced = forced.forReplacedSite(forced.nameServers());
 
