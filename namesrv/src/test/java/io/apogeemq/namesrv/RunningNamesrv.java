@@ -84,7 +84,7 @@ final class RunningNamesrv implements AutoCloseable {
                 quick,
                 () ->
                         new PeerWatch.Surroundings(
-                                "self", List.of(peer), List.of(peer), Set.of(sets)));
+                                "self", List.of(peer), List.of(peer), Set.of(sets), List.of()));
     }
 
     Health health() {

@@ -6,7 +6,6 @@ import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.query.QueryResult;
 import io.apogeemq.store.read.ArchiveNotReady;
-import io.apogeemq.store.read.ArchivedQueues;
 import io.apogeemq.store.read.ReadRequest;
 import io.apogeemq.store.read.ReadResult;
 import io.apogeemq.store.read.TimeBoundary;
@@ -38,11 +37,6 @@ public interface MessageReads {
                     e.fetched().copy().completeOnTimeout(null, 2, TimeUnit.SECONDS));
             return read(request);
         }
-    }
-
-    /** For searches among the messages that have left the log. */
-    default Optional<ArchivedQueues> archive() {
-        return Optional.empty();
     }
 
     /**
@@ -118,14 +112,6 @@ public interface MessageReads {
     /** The layout of the queues that a topic has; plain if it has none. */
     default QueueLayout layoutOf(String topic) {
         return isPacked(topic) ? QueueLayout.PACKED : QueueLayout.PLAIN;
-    }
-
-    /**
-     * Whether a light queue has this name. Its records show the offsets of their own topic, but the
-     * messages of one read are always those just before its next offset.
-     */
-    default boolean isLightQueue(String name) {
-        return false;
     }
 
     /** Whether the queue has, or had, visible messages. */

@@ -6,7 +6,6 @@ import io.apogeemq.common.concurrent.Histogram;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.concurrent.OffsetWatermark;
 import io.apogeemq.common.io.DurableFiles;
-import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.store.append.AppendOutcome;
 import io.apogeemq.store.append.AppendReceipt;
 import io.apogeemq.store.append.AppendRequest;
@@ -466,11 +465,6 @@ public final class MessageStore
     }
 
     @Override
-    public Optional<ArchivedQueues> archive() {
-        return parts.wholeQueues.archive();
-    }
-
-    @Override
     public long firstOffset(String topic, int queueId) {
         return parts.queueReads.firstOffset(topic, queueId);
     }
@@ -517,11 +511,6 @@ public final class MessageStore
     @Override
     public boolean isPacked(String topic) {
         return parts.opened.queues().isPacked(topic);
-    }
-
-    @Override
-    public boolean isLightQueue(String name) {
-        return LightQueueName.isLight(name) && parts.lightQueues.find(name).isPresent();
     }
 
     @Override

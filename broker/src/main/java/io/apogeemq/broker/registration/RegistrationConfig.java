@@ -37,17 +37,6 @@ public record RegistrationConfig(
         requireNonNull(zone, "zone");
     }
 
-    /** Without a zone. */
-    public RegistrationConfig(
-            List<String> nameServers,
-            Duration period,
-            Duration timeout,
-            Duration firstRetry,
-            Duration lastRetry,
-            String externalAddress) {
-        this(nameServers, period, timeout, firstRetry, lastRetry, externalAddress, "");
-    }
-
     /** Without an external address. */
     public RegistrationConfig(
             List<String> nameServers,
@@ -55,7 +44,7 @@ public record RegistrationConfig(
             Duration timeout,
             Duration firstRetry,
             Duration lastRetry) {
-        this(nameServers, period, timeout, firstRetry, lastRetry, "");
+        this(nameServers, period, timeout, firstRetry, lastRetry, "", "");
     }
 
     /** The operator's settings; the period is limited to 10 to 60 seconds. */

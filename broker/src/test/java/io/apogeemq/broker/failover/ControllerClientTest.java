@@ -164,7 +164,8 @@ class ControllerClientTest {
                             it.leader(),
                             address.equals(it.leader()),
                             "",
-                            it.term());
+                            it.term(),
+                            false);
             ByteBuf frame = Unpooled.buffer();
             new FrameEncoder()
                     .encode(

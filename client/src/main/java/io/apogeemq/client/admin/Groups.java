@@ -237,11 +237,6 @@ public final class Groups {
                 .map(answer -> answer.as(ConsumerConnection.class));
     }
 
-    /** The offsets of a group in all queues. */
-    public ConsumeStats progress(String group) {
-        return progress(group, "", brokerAddresses(group));
-    }
-
     /** The offsets of a group in the queues of one topic. */
     public ConsumeStats progress(String group, String topic) {
         return progress(

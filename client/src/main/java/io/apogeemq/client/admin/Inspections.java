@@ -133,11 +133,6 @@ public final class Inspections {
     }
 
     /** The groups of a broker that are in trouble. RocketMQ's brokers refuse this. */
-    public BrokerInspection broker(String brokerAddress) {
-        return broker(brokerAddress, new BrokerInspection.Query(false));
-    }
-
-    /** The same with a choice of what is listed. */
     public BrokerInspection broker(String brokerAddress, BrokerInspection.Query query) {
         return calls.ask(
                         "the inspection of the broker",

@@ -124,10 +124,6 @@ public final class Users {
         return update(masterAddress, UserInfo.of(name, password.reveal(), "", ""));
     }
 
-    public String setType(String masterAddress, String name, UserType type) {
-        return update(masterAddress, UserInfo.of(name, "", type.toString(), ""));
-    }
-
     public String setEnabled(String masterAddress, String name, boolean isEnabled) {
         String status = isEnabled ? UserInfo.ENABLED : UserInfo.DISABLED;
         return update(masterAddress, UserInfo.of(name, "", "", status));

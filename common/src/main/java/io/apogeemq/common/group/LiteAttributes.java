@@ -66,14 +66,4 @@ public final class LiteAttributes {
         long quota = GroupAttributes.CLIENT_QUOTA.in(group.attributes()).orElse(-1L);
         return quota < 0 ? OptionalInt.empty() : OptionalInt.of((int) quota);
     }
-
-    /** What is wrong with the value of one of these attributes; empty also for any other key. */
-    public static Optional<String> problem(String key, String value) {
-        if (key.equals(EXPIRATION)) {
-            return TopicAttributes.CHANNEL_EXPIRATION.problem(value);
-        }
-        return GroupAttributes.SCHEMA
-                .valueProblem(key, value)
-                .filter(it -> key.startsWith("lite."));
-    }
 }

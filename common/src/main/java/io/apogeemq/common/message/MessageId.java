@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.common.error.ErrorCategory;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -95,11 +94,6 @@ public record MessageId(InetAddress address, int port, long physicalOffset) {
         for (int shift = 60; shift >= 0; shift -= 4) {
             text[at++] = DIGITS[(int) (physicalOffset >>> shift) & 0xF];
         }
-    }
-
-    /** The address of the broker that stores the message. */
-    public InetSocketAddress host() {
-        return new InetSocketAddress(address, port);
     }
 
     @Override

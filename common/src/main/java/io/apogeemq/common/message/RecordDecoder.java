@@ -70,17 +70,9 @@ public final class RecordDecoder {
     }
 
     /**
-     * As {@link #decodeAll}, but a packed batch that is intact and not compressed comes as its messages.
-     * That saves a copy of it.
-     */
-    public static List<MessageExt> decodeAndUnpack(ByteBuffer in) {
-        return new RecordDecoder(in, null).all(true);
-    }
-
-    /**
      * Decodes the answer to a pull, so that each message knows its {@link MessageExt#queue}.
      *
-     * @param unpacks as {@link #decodeAndUnpack}
+     * @param unpacks whether a packed batch that is intact and not compressed comes as its messages, which saves a copy
      */
     public static List<MessageExt> decodePulled(
             ByteBuffer in, MessageQueue queue, boolean unpacks) {

@@ -44,9 +44,4 @@ public record Deduplication(Duration window, By by) {
         By by = TopicAttributes.DEDUP_BY.in(attributes).orElse("").equals("key") ? By.KEY : By.ID;
         return TopicAttributes.DEDUP_WINDOW.in(attributes).map(it -> new Deduplication(it, by));
     }
-
-    /** What is wrong with the value of one of its attributes. */
-    public static Optional<String> problem(String key, String value) {
-        return TopicAttributes.SCHEMA.valueProblem(key, value);
-    }
 }

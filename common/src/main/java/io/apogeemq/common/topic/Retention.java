@@ -21,12 +21,7 @@ public final class Retention {
         return TopicAttributes.RETENTION.in(topic.attributes());
     }
 
-    /** Empty if the text is no valid value of the attribute. */
-    public static Optional<Duration> parse(String text) {
-        return TopicAttributes.RETENTION.parse(text);
-    }
-
-    /** The value of the attribute for a duration that {@link #parse} has returned. */
+    /** The value of the attribute for a duration that the attribute has returned. */
     public static String text(Duration retention) {
         long seconds = retention.toSeconds();
         if (seconds % 86_400 == 0) {
@@ -38,10 +33,5 @@ public final class Retention {
     /** Whether the topic keeps messages for longer than the log does, which needs an archive. */
     public static boolean isLongerThan(TopicConfig topic, Duration fileReservedTime) {
         return of(topic).filter(it -> it.compareTo(fileReservedTime) > 0).isPresent();
-    }
-
-    /** What is wrong with a value of the attribute. */
-    public static Optional<String> problem(String value) {
-        return TopicAttributes.RETENTION.problem(value);
     }
 }

@@ -111,7 +111,7 @@ class PackedBatchTest {
             response.put(bytes);
         }
 
-        assertEquals(expected, RecordDecoder.decodeAndUnpack(response.flip()));
+        assertEquals(expected, RecordDecoder.decodePulled(response.flip(), null, true));
 
         var queue = new MessageQueue("orders", "broker-a", 3);
         List<MessageExt> pulled = RecordDecoder.decodePulled(response.flip(), queue, true);

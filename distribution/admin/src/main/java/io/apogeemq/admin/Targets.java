@@ -100,12 +100,10 @@ public final class Targets extends Change {
         return of(census.masters(), census, rule);
     }
 
-    /** The broker of {@code --brokerAddr}, or all of {@code --clusterName} with its slaves. */
-    public static Targets withSlaves(Invocation call) {
-        return withSlaves(call, IfMissing.REFUSE);
-    }
-
-    /** A command that goes on without a master is content with any member of a set. */
+    /**
+     * The broker of {@code --brokerAddr}, or all of {@code --clusterName} with its slaves. A command that goes on without a master is
+     * content with any member of a set.
+     */
     public static Targets withSlaves(Invocation call, IfMissing rule) {
         if (call.arguments().has("brokerAddr")) {
             return of(call);

@@ -10,6 +10,7 @@ import io.apogeemq.namesrv.controller.model.Decision;
 import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.namesrv.controller.raft.RaftListener;
+import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -82,7 +83,9 @@ final class ControllerGroup {
                     new ControllerConfig(
                             ServerConfig.onPort(PORT),
                             new RaftConfig("controllers", host, peers, Path.of("/raft")),
-                            () -> allowsUnclean);
+                            () -> allowsUnclean,
+                            AccessConfig.OFF,
+                            () -> false);
             new ControllerServer(config, node.process, client -> node, unused, unused).start();
         }
         changeLeader(nanos);

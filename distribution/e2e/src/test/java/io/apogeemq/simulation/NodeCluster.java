@@ -68,7 +68,8 @@ final class NodeCluster implements AutoCloseable {
                         IntStream.rangeClosed(1, shape.nodes())
                                 .mapToObj(NodeCluster::nameOf)
                                 .toList(),
-                        shape.replicaSets());
+                        shape.replicaSets(),
+                        ClusterPlan.USUAL_PREFIX);
         this.folder = Files.createTempDirectory("simulation");
         this.shape = shape;
         this.watch = watch;

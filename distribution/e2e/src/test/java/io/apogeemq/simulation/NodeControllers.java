@@ -15,6 +15,7 @@ import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.namesrv.controller.raft.RaftListener;
 import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -204,6 +205,8 @@ final class NodeControllers {
                                 member.id,
                                 new TreeMap<>(member.listed),
                                 Path.of("/raft")),
+                        () -> false,
+                        AccessConfig.OFF,
                         () -> false);
         new ControllerServer(config, member.process, client -> member, unused, unused).start();
         member.leader()

@@ -127,11 +127,6 @@ public record ClusterPlan(
         }
     }
 
-    /** By the positions of the nodes. */
-    public ClusterPlan(List<String> nodes, int replicaSets) {
-        this(nodes, replicaSets, USUAL_PREFIX);
-    }
-
     /** The same with other names of the replica sets. */
     public ClusterPlan(List<String> nodes, int replicaSets, String prefix) {
         this(
@@ -142,7 +137,7 @@ public record ClusterPlan(
 
     /** Each node leads one replica set. */
     public ClusterPlan(List<String> nodes) {
-        this(nodes, nodes.size());
+        this(nodes, nodes.size(), USUAL_PREFIX);
     }
 
     /** Splits {@code mq1,mq2,mq3}. */

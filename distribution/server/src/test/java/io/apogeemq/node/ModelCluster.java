@@ -33,7 +33,10 @@ final class ModelCluster {
     int copies;
 
     ModelCluster(int nodes, int sets) {
-        plan = Plan.unrecorded(new ClusterPlan(names(1, nodes), sets), Replacements.NONE);
+        plan =
+                Plan.unrecorded(
+                        new ClusterPlan(names(1, nodes), sets, ClusterPlan.USUAL_PREFIX),
+                        Replacements.NONE);
         voters = Set.copyOf(plan.now().controllerIds().values());
         startMembers();
     }
@@ -82,7 +85,7 @@ final class ModelCluster {
                                                 node + ":1",
                                                 !dead.contains(node))));
         long master = current.isEmpty() ? -1 : current.get(0).brokerId();
-        return new Group(master, "", 1, ElectionReason.UNKNOWN, 1, current, behind);
+        return new Group(master, "", 1, ElectionReason.UNKNOWN, 1, current, behind, "");
     }
 
     /** Returns what it still waits for. */

@@ -28,9 +28,4 @@ public record ControllerConfig(
         requireNonNull(access, "access");
         requireNonNull(isLogOnly, "isLogOnly");
     }
-
-    /** Without access control. */
-    public ControllerConfig(ServerConfig server, RaftConfig raft, BooleanSupplier allowsUnclean) {
-        this(server, raft, allowsUnclean, AccessConfig.OFF, () -> false);
-    }
 }

@@ -53,13 +53,7 @@ public final class PeerWatch implements AutoCloseable {
             List<String> nameServers,
             List<String> controllers,
             Set<String> sets,
-            List<List<String>> members) {
-        /** Without knowing where the sets are. */
-        public Surroundings(
-                String self, List<String> nameServers, List<String> controllers, Set<String> sets) {
-            this(self, nameServers, controllers, sets, List.of());
-        }
-    }
+            List<List<String>> members) {}
 
     private record Symptom(Trouble trouble, String reason) {}
 

@@ -15,6 +15,7 @@ import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +61,20 @@ class CandidatesTest {
         var broker = new BrokerHeartbeatRequestHeader("c", "h:3", "a", 3, 1, 9, 0, 1500, 0);
         heartbeats.onHeartbeat(
                 new ControllerHeartbeatRequestHeader(
-                        broker, Condition.READY, true, Room.TIGHT, Set.of(), true, false),
+                        broker,
+                        Condition.READY,
+                        true,
+                        Room.TIGHT,
+                        Set.of(),
+                        true,
+                        false,
+                        Standing.ELSEWHERE,
+                        0,
+                        Set.of(),
+                        Set.of(),
+                        0,
+                        0,
+                        0),
                 new FakeConnection());
         report(1, 9, Condition.READY, Room.AMPLE);
         assertEquals(Optional.empty(), candidates().returnsTo());
@@ -218,7 +232,21 @@ class CandidatesTest {
         var broker =
                 new BrokerHeartbeatRequestHeader("c", "h:" + id, "a", id, 1, logEnd, 0, 1500, 0);
         heartbeats.onHeartbeat(
-                new ControllerHeartbeatRequestHeader(broker, condition, isOurs, room, Set.of()),
+                new ControllerHeartbeatRequestHeader(
+                        broker,
+                        condition,
+                        isOurs,
+                        room,
+                        Set.of(),
+                        false,
+                        false,
+                        Standing.ELSEWHERE,
+                        0,
+                        Set.of(),
+                        Set.of(),
+                        0,
+                        0,
+                        0),
                 new FakeConnection());
     }
 

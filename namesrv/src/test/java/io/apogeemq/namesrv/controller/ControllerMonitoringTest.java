@@ -11,6 +11,7 @@ import io.apogeemq.namesrv.Samples;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.namesrv.controller.raft.RaftNode;
 import io.apogeemq.namesrv.metrics.ControllerMetrics;
+import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.server.RequestProcessor;
@@ -116,7 +117,12 @@ class ControllerMonitoringTest {
         RequestProcessor noSettings = (request, reply) -> reply.fail(1, "no settings");
         controller =
                 new ControllerServer(
-                        new ControllerConfig(ServerConfig.onPort(port), raft, () -> false),
+                        new ControllerConfig(
+                                ServerConfig.onPort(port),
+                                raft,
+                                () -> false,
+                                AccessConfig.OFF,
+                                () -> false),
                         Machine.of(loops, clock),
                         caller ->
                                 new SlowReads(new RaftNode(raft, caller)) {

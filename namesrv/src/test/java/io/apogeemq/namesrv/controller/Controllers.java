@@ -4,6 +4,7 @@ import static io.apogeemq.common.Deadlines.awaitServers;
 
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
 import io.apogeemq.namesrv.controller.raft.RaftNode;
+import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
@@ -60,7 +61,9 @@ final class Controllers implements AutoCloseable {
                                         Integer.parseInt(
                                                 address.substring(address.indexOf(':') + 1))),
                                 raft,
-                                () -> allowsUnclean),
+                                () -> allowsUnclean,
+                                AccessConfig.OFF,
+                                () -> false),
                         Machine.of(loops),
                         caller -> {
                             reads.put(id, new SlowReads(new RaftNode(raft, caller)));

@@ -19,6 +19,7 @@ import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.lang.reflect.Proxy;
@@ -110,7 +111,20 @@ class ElectionsTest {
                 new BrokerHeartbeatRequestHeader("c", "127.0.0.1:1", "a", 1, 1, 9, 9, 600_000, 0);
         heartbeats.onHeartbeat(
                 new ControllerHeartbeatRequestHeader(
-                        broker, Condition.LEAVING, true, Room.AMPLE, Set.of()),
+                        broker,
+                        Condition.LEAVING,
+                        true,
+                        Room.AMPLE,
+                        Set.of(),
+                        false,
+                        false,
+                        Standing.ELSEWHERE,
+                        0,
+                        Set.of(),
+                        Set.of(),
+                        0,
+                        0,
+                        0),
                 connection);
         connection.close();
 
@@ -128,7 +142,20 @@ class ElectionsTest {
                 new BrokerHeartbeatRequestHeader("c", "127.0.0.1:1", "a", 1, 1, 9, 9, 600_000, 0);
         heartbeats.onHeartbeat(
                 new ControllerHeartbeatRequestHeader(
-                        broker, Condition.READY, true, Room.AMPLE, Set.of()),
+                        broker,
+                        Condition.READY,
+                        true,
+                        Room.AMPLE,
+                        Set.of(),
+                        false,
+                        false,
+                        Standing.ELSEWHERE,
+                        0,
+                        Set.of(),
+                        Set.of(),
+                        0,
+                        0,
+                        0),
                 new FakeConnection());
 
         CompletableFuture<Answer> first = elections.electBest(group());

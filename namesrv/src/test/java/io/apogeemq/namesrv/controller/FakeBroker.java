@@ -14,6 +14,7 @@ import io.apogeemq.remoting.protocol.controller.ApplyBrokerIdRequestHeader;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.NextBrokerIdResponseHeader;
@@ -129,7 +130,16 @@ final class FakeBroker implements AutoCloseable {
                                 condition,
                                 true,
                                 ControllerHeartbeatRequestHeader.Room.TIGHT,
-                                Set.of()),
+                                Set.of(),
+                                false,
+                                false,
+                                Standing.ELSEWHERE,
+                                0,
+                                Set.of(),
+                                Set.of(),
+                                0,
+                                0,
+                                0),
                         new byte[0])
                 .master();
     }

@@ -14,6 +14,7 @@ import io.apogeemq.namesrv.controller.model.ElectMaster;
 import io.apogeemq.namesrv.controller.model.LiveMember;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
+import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import java.time.Duration;
 import java.util.List;
@@ -58,7 +59,16 @@ class HeartbeatsTest {
                         Condition.READY,
                         true,
                         ControllerHeartbeatRequestHeader.Room.TIGHT,
-                        Set.of()),
+                        Set.of(),
+                        false,
+                        false,
+                        Standing.ELSEWHERE,
+                        0,
+                        Set.of(),
+                        Set.of(),
+                        0,
+                        0,
+                        0),
                 connection);
     }
 

@@ -44,10 +44,6 @@ public final class KeyFilter {
         return true;
     }
 
-    public int bytes() {
-        return bits.length;
-    }
-
     /** Hashes of similar keys differ in few bits. */
     private static long mix(int hash) {
         long mixed = (hash + 1L) * GOLDEN_RATIO;

@@ -69,14 +69,6 @@ public record StoreLayout(Path rootDir, Path commitLogDir) {
         return rootDir.resolve("batchentries");
     }
 
-    public Path batchEntriesDir(String topic) {
-        return batchEntriesDir().resolve(topic);
-    }
-
-    public Path batchEntriesDir(String topic, int queueId) {
-        return batchEntriesDir(topic).resolve(Integer.toString(queueId));
-    }
-
     public Path indexDir() {
         return rootDir.resolve("index");
     }

@@ -52,11 +52,6 @@ public sealed interface ReadResult {
         }
     }
 
-    /** Whether the read has stopped at a record that is being repaired: read again after a pause. */
-    default boolean awaitsRepair() {
-        return this instanceof NoMatchUntil none && none.awaitedOffset() >= 0;
-    }
-
     /** The offset asked for is below minOffset or above maxOffset. */
     record OutOfRange(long minOffset, long maxOffset) implements ReadResult, QueueRead {}
 

@@ -84,10 +84,6 @@ final class SliceCollector {
         return slices.size() + (runIsOpen ? 1 : 0) + (unpacked == null ? 0 : 1);
     }
 
-    int bytes() {
-        return bytes;
-    }
-
     /** Ends a read that has got from one queue offset to another. */
     QueueRead outcome(long from, long next, long min, long max) {
         if (needsDisk) {

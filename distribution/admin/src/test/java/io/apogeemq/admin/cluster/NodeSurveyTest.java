@@ -65,7 +65,7 @@ class NodeSurveyTest {
     void aSetThatHasNotBegunHoldsUpNoRestart() {
         NodeSurvey whole = survey(true, "");
         var first = List.of(new Replica("b", 1, "mq1:3", true));
-        var added = new Group(-1, "", 0, ElectionReason.UNKNOWN, 0, List.of(), first);
+        var added = new Group(-1, "", 0, ElectionReason.UNKNOWN, 0, List.of(), first, "");
         var sets = Map.of("a", whole.sets().get("a"), "b", added);
 
         var growing =
@@ -151,7 +151,7 @@ class NodeSurveyTest {
                 NODES.stream()
                         .map(it -> new Replica("broker-a", NODES.indexOf(it), it + ":1", true))
                         .toList();
-        var set = new Group(0, "mq1:1", 1, ElectionReason.FIRST, 1, members, List.of());
+        var set = new Group(0, "mq1:1", 1, ElectionReason.FIRST, 1, members, List.of(), "");
         var plan = new Plan(2, now, goal, List.of(), Map.of("mq0", 0), 5);
         return new NodeSurvey(
                 servers,

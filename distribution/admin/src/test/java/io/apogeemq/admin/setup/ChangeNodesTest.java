@@ -228,7 +228,11 @@ class ChangeNodesTest {
         nodes.ownPlans.put(THREE, "");
         assertRefused(REMOVE, THREE + ":9876 is a node of release 0.5");
         nodes.ownPlans.put(
-                THREE, Plan.unrecorded(new ClusterPlan(FIRST, 2), Replacements.NONE).text());
+                THREE,
+                Plan.unrecorded(
+                                new ClusterPlan(FIRST, 2, ClusterPlan.USUAL_PREFIX),
+                                Replacements.NONE)
+                        .text());
         assertRefused(REMOVE, "replicaSets=2");
         nodes.ownPlans.clear();
         nodes.roomBytes = ScriptedNodes.LOG_BYTES / 2;

@@ -63,6 +63,7 @@ class ReplaceNodeTest {
                         ElectionReason.UNKNOWN,
                         1,
                         List.of(master),
-                        List.of(behind)));
+                        List.of(behind),
+                        ""));
     }
 }

@@ -254,7 +254,7 @@ final class ScriptedNodes implements AutoCloseable {
                         .map(it -> it.getKey() + ':' + it.getValue() + ';')
                         .collect(Collectors.joining());
         return new ControllerMetadataResponseHeader(
-                "group", "n0", isLed ? ClusterPlan.controllerOf(node) : "", isLed, peers, 1);
+                "group", "n0", isLed ? ClusterPlan.controllerOf(node) : "", isLed, peers, 1, false);
     }
 
     private ClusterInfo brokers() {
@@ -279,7 +279,15 @@ final class ScriptedNodes implements AutoCloseable {
             var leader = new Replica(set, 1, master, !withoutMaster.contains(set));
             sets.put(
                     set,
-                    new Group(1, master, 1, ElectionReason.UNKNOWN, 1, List.of(leader), List.of()));
+                    new Group(
+                            1,
+                            master,
+                            1,
+                            ElectionReason.UNKNOWN,
+                            1,
+                            List.of(leader),
+                            List.of(),
+                            ""));
         }
         return new SyncStateData(sets);
     }

@@ -28,10 +28,6 @@ final class RawConnection implements AutoCloseable {
     private int frameAt; // of the current frame
     private int frameEnd;
 
-    RawConnection(InetSocketAddress broker) throws IOException {
-        this(broker, ClientTls.OFF, 1, 0);
-    }
-
     /**
      * @param connections of the load, which share the memory for buffers
      * @param frameBytes of the largest frame to send

@@ -97,7 +97,8 @@ class NodeRowsTest {
                         plan.text(),
                         0,
                         Map.of(),
-                        Optional.of(progress));
+                        Optional.of(progress),
+                        "");
         try (var cluster = ConsoleCluster.ofNode(home, node)) {
             assertHas(
                     cluster.http().text("/"),

@@ -8,6 +8,7 @@ import io.apogeemq.common.Live;
 import io.apogeemq.namesrv.controller.ControllerConfig;
 import io.apogeemq.namesrv.controller.ControllerServer;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
+import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.server.RequestProcessor;
 import io.apogeemq.remoting.server.ServerConfig;
 import io.apogeemq.remoting.server.TestPorts;
@@ -72,7 +73,13 @@ class RemoveControllerTest {
 
     private void start(String id, int port) {
         var raft = new RaftConfig("test", id, peers, folder.resolve(id));
-        var config = new ControllerConfig(ServerConfig.onPort(port), raft, () -> false);
+        var config =
+                new ControllerConfig(
+                        ServerConfig.onPort(port),
+                        raft,
+                        () -> false,
+                        AccessConfig.OFF,
+                        () -> false);
         RequestProcessor noSettings = (request, reply) -> reply.fail(1, "no settings");
         running.put(id, new ControllerServer(config, loops, noSettings, noSettings));
         running.get(id).start();

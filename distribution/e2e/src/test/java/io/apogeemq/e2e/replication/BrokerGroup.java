@@ -23,6 +23,7 @@ import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.namesrv.controller.ControllerConfig;
 import io.apogeemq.namesrv.controller.ControllerServer;
 import io.apogeemq.namesrv.controller.raft.RaftConfig;
+import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
 import io.apogeemq.remoting.code.RequestCode;
@@ -212,6 +213,8 @@ public final class BrokerGroup implements AutoCloseable {
                                             "n0",
                                             new TreeMap<>(Map.of("n0", address)),
                                             directory.resolve("controller")),
+                                    () -> false,
+                                    AccessConfig.OFF,
                                     () -> false),
                             loops,
                             (request, reply) -> {},

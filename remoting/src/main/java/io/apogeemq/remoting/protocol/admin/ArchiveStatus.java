@@ -85,16 +85,6 @@ public record ArchiveStatus(
     @Wire.InOrder
     public record Removal(String folder, long objects, long deleteInMillis) implements BoundBody {}
 
-    /** Without removals. */
-    public ArchiveStatus(
-            String location,
-            boolean restored,
-            List<String> problems,
-            List<Topic> topics,
-            List<Foreign> foreign) {
-        this(location, restored, problems, topics, foreign, List.of());
-    }
-
     public ArchiveStatus {
         problems = List.copyOf(problems);
         topics = List.copyOf(topics);

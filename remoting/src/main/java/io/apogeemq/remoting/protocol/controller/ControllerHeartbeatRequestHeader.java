@@ -93,42 +93,6 @@ public record ControllerHeartbeatRequestHeader(
         origin = standing == Standing.ELSEWHERE ? 0 : origin; // only a node's broker sends one
     }
 
-    /** Of a broker that runs on no node. */
-    public ControllerHeartbeatRequestHeader(
-            BrokerHeartbeatRequestHeader broker,
-            Condition condition,
-            boolean waitsForSyncStateSet,
-            Room room,
-            Set<Long> eligible,
-            boolean isPreferred,
-            boolean yields) {
-        this(
-                broker,
-                condition,
-                waitsForSyncStateSet,
-                room,
-                eligible,
-                isPreferred,
-                yields,
-                Standing.ELSEWHERE,
-                0,
-                Set.of(),
-                Set.of(),
-                0,
-                0,
-                0);
-    }
-
-    /** Of a broker in a replica set without a preferred master. */
-    public ControllerHeartbeatRequestHeader(
-            BrokerHeartbeatRequestHeader broker,
-            Condition condition,
-            boolean waitsForSyncStateSet,
-            Room room,
-            Set<Long> eligible) {
-        this(broker, condition, waitsForSyncStateSet, room, eligible, false, false);
-    }
-
     public static ControllerHeartbeatRequestHeader read(HeaderFields in) {
         return new ControllerHeartbeatRequestHeader(
                 in.as(BrokerHeartbeatRequestHeader.class),

@@ -34,17 +34,6 @@ public record ControllerMetadataResponseHeader(
         Objects.requireNonNull(peers, "peers");
     }
 
-    /** Of a controller that has a vote. */
-    public ControllerMetadataResponseHeader(
-            String group,
-            String controllerLeaderId,
-            String controllerLeaderAddress,
-            boolean isLeader,
-            String peers,
-            long term) {
-        this(group, controllerLeaderId, controllerLeaderAddress, isLeader, peers, term, false);
-    }
-
     /** Each member as {@code id:host:port}. */
     public List<String> peerList() {
         return Stream.of(peers.split(";")).filter(it -> !it.isEmpty()).toList();

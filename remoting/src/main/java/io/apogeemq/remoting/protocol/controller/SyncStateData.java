@@ -62,26 +62,6 @@ public record SyncStateData(
             notInSyncReplicas = List.copyOf(notInSyncReplicas);
         }
 
-        /** A group whose lead stays where it is. */
-        public Group(
-                long masterBrokerId,
-                String masterAddress,
-                int masterEpoch,
-                ElectionReason reason,
-                int syncStateSetEpoch,
-                List<Replica> inSyncReplicas,
-                List<Replica> notInSyncReplicas) {
-            this(
-                    masterBrokerId,
-                    masterAddress,
-                    masterEpoch,
-                    reason,
-                    syncStateSetEpoch,
-                    inSyncReplicas,
-                    notInSyncReplicas,
-                    "");
-        }
-
         public static Group read(JsonObject in) {
             return in.as(Group.class);
         }

@@ -28,11 +28,6 @@ public record ClientConnection(
         Objects.requireNonNull(sdkVersion, "sdkVersion");
     }
 
-    /** A remoting client. */
-    public ClientConnection(String clientAddr, String clientId, String language, int version) {
-        this(clientAddr, clientId, language, version, "");
-    }
-
     /** Its version as tools show it, such as {@code V5_1_2}. */
     public String releaseName() {
         return ReleaseName.of(version, sdkVersion);

@@ -29,16 +29,6 @@ public record ConnectedProducer(
         Objects.requireNonNull(sdkVersion, "sdkVersion");
     }
 
-    /** A remoting client. */
-    public ConnectedProducer(
-            String clientId,
-            String remoteAddress,
-            String language,
-            int version,
-            long lastUpdateTimestamp) {
-        this(clientId, remoteAddress, language, version, lastUpdateTimestamp, "");
-    }
-
     /** Its version as tools show it, such as {@code V5_1_2}. */
     public String releaseName() {
         return ReleaseName.of(version, sdkVersion);

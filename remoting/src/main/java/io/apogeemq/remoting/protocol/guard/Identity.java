@@ -20,10 +20,6 @@ public record Identity(
         @Wire.Name("limited") @Wire.Sparse boolean isLimited)
         implements BoundBody {
 
-    public Identity(AccessMode mode, String user, boolean isSuperUser, boolean isWhiteAddress) {
-        this(mode, user, isSuperUser, isWhiteAddress, false);
-    }
-
     public Identity {
         requireNonNull(mode, "mode");
         requireNonNull(user, "user");

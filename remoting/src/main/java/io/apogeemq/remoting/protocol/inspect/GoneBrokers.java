@@ -43,14 +43,6 @@ public record GoneBrokers(
         retired = List.copyOf(retired);
     }
 
-    public GoneBrokers(List<Name> names, List<WaitingBroker> waiting) {
-        this(names, waiting, List.of(), false);
-    }
-
-    public GoneBrokers(List<Name> names) {
-        this(names, List.of());
-    }
-
     public static GoneBrokers fromJson(byte[] body) {
         return WireJson.read(body, GoneBrokers.class);
     }

@@ -41,38 +41,6 @@ public record NodeState(
     /** In place of the end of a log. */
     public static final long OPENING = -1;
 
-    /** Without a zone. */
-    public NodeState(
-            String name,
-            List<String> nodes,
-            String controllers,
-            boolean hasControllerData,
-            boolean hasJoined,
-            String markerProblem,
-            Map<String, Long> logEnds,
-            boolean isWaiting,
-            List<String> absent,
-            String plan,
-            long roomBytes,
-            Map<String, Long> logBytes,
-            Optional<PlanProgress> progress) {
-        this(
-                name,
-                nodes,
-                controllers,
-                hasControllerData,
-                hasJoined,
-                markerProblem,
-                logEnds,
-                isWaiting,
-                absent,
-                plan,
-                roomBytes,
-                logBytes,
-                progress,
-                "");
-    }
-
     /** Without a word of the plan. */
     public NodeState(
             String name,
@@ -97,7 +65,8 @@ public record NodeState(
                 "",
                 0,
                 Map.of(),
-                Optional.empty());
+                Optional.empty(),
+                "");
     }
 
     public NodeState withPlan(

@@ -65,30 +65,6 @@ public record TopicLag(
                 false);
     }
 
-    /** Without throughput. */
-    public TopicLag(
-            String group,
-            String topic,
-            String brokerName,
-            Lag lag,
-            List<QueueLag> queues,
-            boolean isPaused,
-            boolean isBroadcasting,
-            boolean isFiltered,
-            boolean isPopping) {
-        this(
-                group,
-                topic,
-                brokerName,
-                lag,
-                queues,
-                isPaused,
-                isBroadcasting,
-                isFiltered,
-                isPopping,
-                Optional.empty());
-    }
-
     /** Of a group that pulls. */
     public TopicLag(
             String group,
@@ -99,7 +75,17 @@ public record TopicLag(
             boolean isPaused,
             boolean isBroadcasting,
             boolean isFiltered) {
-        this(group, topic, brokerName, lag, queues, isPaused, isBroadcasting, isFiltered, false);
+        this(
+                group,
+                topic,
+                brokerName,
+                lag,
+                queues,
+                isPaused,
+                isBroadcasting,
+                isFiltered,
+                false,
+                Optional.empty());
     }
 
     /** The lag in one of the queues as RocketMQ's tools count it: with the messages that a filter skips. */

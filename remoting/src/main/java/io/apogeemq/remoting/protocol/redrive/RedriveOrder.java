@@ -33,18 +33,6 @@ public record RedriveOrder(
         Objects.requireNonNull(target, "target");
     }
 
-    /** For letters in any state. */
-    public RedriveOrder(
-            String group,
-            DeadLetterFilter filter,
-            String target,
-            int messagesPerSecond,
-            boolean dryRun,
-            String sourceBroker,
-            long sourceEnd) {
-        this(group, filter, target, messagesPerSecond, dryRun, sourceBroker, sourceEnd, false);
-    }
-
     /** For the broker's own dead letters. */
     public RedriveOrder(
             String group,
@@ -52,7 +40,7 @@ public record RedriveOrder(
             String target,
             int messagesPerSecond,
             boolean dryRun) {
-        this(group, filter, target, messagesPerSecond, dryRun, "", 0);
+        this(group, filter, target, messagesPerSecond, dryRun, "", 0, false);
     }
 
     /** The part of this order that a broker can't carry out because it no longer has a topic, for one that has it. */

@@ -31,10 +31,6 @@ public record WaitingTimer(
         Objects.requireNonNull(offsetMsgId, "offsetMsgId");
     }
 
-    public WaitingTimer(String topic, String msgId, long dueMillis, String recallHandle) {
-        this(topic, msgId, dueMillis, recallHandle, "", 0);
-    }
-
     public static WaitingTimer read(JsonObject in) {
         return in.as(WaitingTimer.class);
     }
