@@ -244,7 +244,7 @@ final class ControllerClient {
                     .complete("; '" + controller + "' refuses this broker: " + response.remark());
             return;
         }
-        var said = ControllerMetadataResponseHeader.read(response.fields());
+        var said = response.fields().as(ControllerMetadataResponseHeader.class);
         var named =
                 new Leader(
                         said.controllerLeaderId(),

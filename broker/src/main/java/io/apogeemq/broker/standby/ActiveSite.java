@@ -11,6 +11,7 @@ import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.inspect.GoneBrokers;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.replica.ReadLogRequestHeader;
@@ -111,7 +112,9 @@ final class ActiveSite {
                                         calls.body(nameServer, RequestCode.GET_BROKER_CLUSTER_INFO))
                                 .clusterAddrTable()
                                 .getOrDefault(cluster, List.of()));
-                GoneBrokers.fromJson(calls.body(nameServer, RequestCode.GET_GONE_BROKERS))
+                WireJson.read(
+                                calls.body(nameServer, RequestCode.GET_GONE_BROKERS),
+                                GoneBrokers.class)
                         .names()
                         .stream()
                         .filter(it -> it.cluster().equals(cluster) && !it.wasClosed())

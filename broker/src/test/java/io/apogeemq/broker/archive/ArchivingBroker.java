@@ -14,6 +14,7 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.ArchiveChangeHeader;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
@@ -178,7 +179,7 @@ public final class ArchivingBroker implements AutoCloseable {
     ArchiveStatus status() {
         Answer answer = fixture.call(RequestCode.GET_ARCHIVE_STATUS, CommandHeader.EMPTY);
         succeeds(answer);
-        return ArchiveStatus.fromJson(answer.body());
+        return WireJson.read(answer.body(), ArchiveStatus.class);
     }
 
     ArchiveStatus.Topic status(String topic) {

@@ -346,7 +346,7 @@ public final class Cluster {
                         "the archive of broker '" + brokerAddress + "'",
                         brokerAddress,
                         RequestCode.GET_ARCHIVE_STATUS)
-                .as(ArchiveStatus::fromJson);
+                .as(ArchiveStatus.class);
     }
 
     /** Adopts, removes or forgets objects of a master's archive, or releases a restored store. */

@@ -209,8 +209,9 @@ public final class Controllers {
 
     private ControllerMetadataResponseHeader ask(
             String what, String controller, int code, CommandHeader header) {
-        return ControllerMetadataResponseHeader.read(
-                calls.ask(what, controller, code, header).fields());
+        return calls.ask(what, controller, code, header)
+                .fields()
+                .as(ControllerMetadataResponseHeader.class);
     }
 
     private String leader(String controller) {

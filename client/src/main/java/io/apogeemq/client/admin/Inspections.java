@@ -84,7 +84,7 @@ public final class Inspections {
     /** The broker names that one NameServer has lost. RocketMQ's NameServers refuse this. */
     public GoneBrokers goneAt(String nameServer) {
         return calls.ask("the list of lost brokers", nameServer, RequestCode.GET_GONE_BROKERS)
-                .as(GoneBrokers::fromJson);
+                .as(GoneBrokers.class);
     }
 
     /** What the node of one name server has of its cluster. Other name servers don't support this. */

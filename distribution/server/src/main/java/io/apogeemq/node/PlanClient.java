@@ -99,7 +99,7 @@ public final class PlanClient {
     CompletableFuture<ControllerMetadataResponseHeader> groupAt(String controller) {
         int code = RequestCode.CONTROLLER_GET_METADATA_INFO;
         return ask(controller, RemotingCommand.request(code, CommandHeader.EMPTY))
-                .thenApply(it -> ControllerMetadataResponseHeader.read(it.fields()));
+                .thenApply(it -> it.fields().as(ControllerMetadataResponseHeader.class));
     }
 
     CompletableFuture<SyncStateData> sets(String leader) {

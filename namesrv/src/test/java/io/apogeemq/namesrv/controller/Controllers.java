@@ -138,7 +138,7 @@ final class Controllers implements AutoCloseable {
                                 Duration.ofSeconds(10))
                         .get();
         try {
-            return ControllerMetadataResponseHeader.read(response.fields());
+            return response.fields().as(ControllerMetadataResponseHeader.class);
         } finally {
             response.release();
         }

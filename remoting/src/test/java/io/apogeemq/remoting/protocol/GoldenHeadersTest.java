@@ -210,7 +210,7 @@ class GoldenHeadersTest {
                             RegisterToControllerResponseHeader::read),
                     entry(
                             RequestCode.CONTROLLER_GET_METADATA_INFO,
-                            ControllerMetadataResponseHeader::read),
+                            ControllerMetadataResponseHeader.class),
                     entry(
                             RequestCode.CONTROLLER_GET_NEXT_BROKER_ID,
                             NextBrokerIdResponseHeader.class),

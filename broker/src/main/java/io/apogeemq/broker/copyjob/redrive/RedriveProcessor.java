@@ -12,6 +12,7 @@ import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.access.Rights;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.redrive.RedriveList;
 import io.apogeemq.remoting.protocol.redrive.RedriveOrder;
 import io.apogeemq.remoting.protocol.redrive.RedriveRequestHeader;
@@ -90,7 +91,7 @@ public final class RedriveProcessor {
                             + MAX_ORDER_BYTES
                             + ": name fewer messages at once");
         }
-        return RedriveOrder.fromJson(body);
+        return WireJson.read(body, RedriveOrder.class);
     }
 
     private RedriveStatus start(RedriveOrder order, Reply reply) {

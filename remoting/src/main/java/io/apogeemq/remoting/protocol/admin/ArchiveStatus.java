@@ -2,8 +2,6 @@ package io.apogeemq.remoting.protocol.admin;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
 /**
@@ -65,21 +63,12 @@ public record ArchiveStatus(
                     0,
                     0);
         }
-
-        public static Topic read(JsonObject in) {
-            return in.as(Topic.class);
-        }
     }
 
     /** Objects in one folder under the broker's name that belong to none of its topics. */
     @Wire.InOrder
     public record Foreign(String folder, @Wire.Default long objects, @Wire.Default long bytes)
-            implements BoundBody {
-
-        public static Foreign read(JsonObject in) {
-            return in.as(Foreign.class);
-        }
-    }
+            implements BoundBody {}
 
     /** Foreign objects of one folder that were given up, and wait for their deletion. */
     @Wire.InOrder
@@ -90,9 +79,5 @@ public record ArchiveStatus(
         topics = List.copyOf(topics);
         foreign = List.copyOf(foreign);
         removals = List.copyOf(removals);
-    }
-
-    public static ArchiveStatus fromJson(byte[] body) {
-        return WireJson.read(body, ArchiveStatus.class);
     }
 }

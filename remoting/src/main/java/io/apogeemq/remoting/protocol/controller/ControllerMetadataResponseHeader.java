@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.BoundHeader;
-import io.apogeemq.remoting.command.HeaderFields;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -41,9 +40,5 @@ public record ControllerMetadataResponseHeader(
 
     public List<String> peerAddresses() {
         return peerList().stream().map(it -> it.substring(it.indexOf(':') + 1)).toList();
-    }
-
-    public static ControllerMetadataResponseHeader read(HeaderFields in) {
-        return in.as(ControllerMetadataResponseHeader.class);
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.group;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.command.ReleaseName;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireEnum;
 import java.util.Objects;
 
@@ -32,9 +31,5 @@ public record ConnectedProducer(
     /** Its version as tools show it, such as {@code V5_1_2}. */
     public String releaseName() {
         return ReleaseName.of(version, sdkVersion);
-    }
-
-    public static ConnectedProducer read(JsonObject in) {
-        return in.as(ConnectedProducer.class);
     }
 }

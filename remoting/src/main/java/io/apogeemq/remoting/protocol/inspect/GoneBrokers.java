@@ -2,8 +2,6 @@ package io.apogeemq.remoting.protocol.inspect;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 
 /**
@@ -31,19 +29,11 @@ public record GoneBrokers(
             String address,
             long goneMillis,
             @Wire.Name("closed") boolean wasClosed)
-            implements BoundBody {
-        public static Name read(JsonObject in) {
-            return in.as(Name.class);
-        }
-    }
+            implements BoundBody {}
 
     public GoneBrokers {
         names = List.copyOf(names);
         waiting = List.copyOf(waiting);
         retired = List.copyOf(retired);
-    }
-
-    public static GoneBrokers fromJson(byte[] body) {
-        return WireJson.read(body, GoneBrokers.class);
     }
 }

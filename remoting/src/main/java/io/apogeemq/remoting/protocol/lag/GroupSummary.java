@@ -110,7 +110,7 @@ public record GroupSummary(
                         in.longOr("openDeadLetters", in.longOr("deadLetters", 0)),
                         in.has("openDeadLetters")),
                 Stream.of(Symptom.values()).filter(it -> named.contains(it.name())).toList(),
-                Throughput.readMember(in),
+                in.optional("throughput", Throughput::read),
                 in.arrayOrEmpty("shares").toObjects(TopicShare.class));
     }
 

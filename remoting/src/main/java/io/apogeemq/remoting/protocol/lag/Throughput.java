@@ -31,10 +31,6 @@ public record Throughput(double inTps, double consumedTps) implements JsonBody {
         return new Throughput(inTps + other.inTps, consumedTps + other.consumedTps);
     }
 
-    static Optional<Throughput> readMember(JsonObject row) {
-        return row.optional("throughput", Throughput::read);
-    }
-
     public static Throughput read(JsonObject in) {
         return new Throughput(in.doubleOr("inTps", 0), in.doubleOr("consumedTps", 0));
     }

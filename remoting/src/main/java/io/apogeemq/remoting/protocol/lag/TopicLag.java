@@ -1,8 +1,7 @@
 package io.apogeemq.remoting.protocol.lag;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,19 +20,20 @@ import java.util.Optional;
  * @param throughput empty if the broker does not measure it
  * @param hasPriorities whether its queues are levels of priority: see {@link LevelLag}
  */
+@Wire.InOrder
 public record TopicLag(
         String group,
         String topic,
         String brokerName,
         Lag lag,
         List<QueueLag> queues,
-        boolean isPaused,
-        boolean isBroadcasting,
-        boolean isFiltered,
-        boolean isPopping,
+        @Wire.Name("paused") boolean isPaused,
+        @Wire.Name("broadcasting") boolean isBroadcasting,
+        @Wire.Name("filtered") boolean isFiltered,
+        @Wire.Name("popping") @Wire.Sparse boolean isPopping,
         Optional<Throughput> throughput,
-        boolean hasPriorities)
-        implements JsonBody {
+        @Wire.Name("priorities") @Wire.Sparse boolean hasPriorities)
+        implements BoundBody {
 
     public TopicLag {
         queues = List.copyOf(queues);
@@ -112,41 +112,5 @@ public record TopicLag(
     /** Whether messages wait for their first attempt, or for another. */
     public boolean hasUnfinished() {
         return lag.behind() + lag.waitingRetries().orElse(0) > 0;
-    }
-
-    public static TopicLag read(JsonObject in) {
-        return new TopicLag(
-                in.requireString("group"),
-                in.requireString("topic"),
-                in.requireString("brokerName"),
-                in.requireObject("lag").as(Lag.class),
-                in.arrayOrEmpty("queues").toObjects(QueueLag.class),
-                in.booleanOr("paused", false),
-                in.booleanOr("broadcasting", false),
-                in.booleanOr("filtered", false),
-                in.booleanOr("popping", false),
-                Throughput.readMember(in),
-                in.booleanOr("priorities", false));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("group", group)
-                .member("topic", topic)
-                .member("brokerName", brokerName)
-                .member("lag", lag)
-                .objects("queues", queues)
-                .member("paused", isPaused)
-                .member("broadcasting", isBroadcasting)
-                .member("filtered", isFiltered);
-        if (isPopping) {
-            out.member("popping", true);
-        }
-        if (hasPriorities) {
-            out.member("priorities", true);
-        }
-        throughput.ifPresent(it -> out.member("throughput", it));
-        out.endObject();
     }
 }

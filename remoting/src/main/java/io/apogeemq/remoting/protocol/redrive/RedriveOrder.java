@@ -1,9 +1,7 @@
 package io.apogeemq.remoting.protocol.redrive;
 
-import io.apogeemq.remoting.json.JsonBody;
-import io.apogeemq.remoting.json.JsonObject;
-import io.apogeemq.remoting.json.JsonOut;
-import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.bind.Wire;
+import io.apogeemq.remoting.json.BoundBody;
 import java.util.Objects;
 
 /**
@@ -18,14 +16,14 @@ import java.util.Objects;
  */
 public record RedriveOrder(
         String group,
-        DeadLetterFilter filter,
-        String target,
+        @Wire.Default DeadLetterFilter filter,
+        @Wire.Default String target,
         int messagesPerSecond,
         boolean dryRun,
-        String sourceBroker,
-        long sourceEnd,
-        boolean openOnly)
-        implements JsonBody {
+        @Wire.Sparse String sourceBroker,
+        @Wire.Sparse long sourceEnd,
+        @Wire.Sparse boolean openOnly)
+        implements BoundBody {
 
     public RedriveOrder {
         Objects.requireNonNull(group, "group");
@@ -64,37 +62,5 @@ public record RedriveOrder(
 
     public boolean fetches() {
         return !sourceBroker.isEmpty();
-    }
-
-    public static RedriveOrder fromJson(byte[] body) {
-        return read(WireJson.object(body));
-    }
-
-    public static RedriveOrder read(JsonObject in) {
-        return new RedriveOrder(
-                in.requireString("group"),
-                in.objectOrEmpty("filter").as(DeadLetterFilter.class),
-                in.stringOr("target", ""),
-                in.requireInt("messagesPerSecond"),
-                in.booleanOr("dryRun", false),
-                in.stringOr("sourceBroker", ""),
-                in.longOr("sourceEnd", 0),
-                in.booleanOr("openOnly", false));
-    }
-
-    @Override
-    public void write(JsonOut out) {
-        out.beginObject()
-                .member("dryRun", dryRun)
-                .member("filter", filter)
-                .member("group", group)
-                .member("messagesPerSecond", messagesPerSecond);
-        if (openOnly) {
-            out.member("openOnly", true);
-        }
-        if (fetches()) {
-            out.member("sourceBroker", sourceBroker).member("sourceEnd", sourceEnd);
-        }
-        out.member("target", target).endObject();
     }
 }

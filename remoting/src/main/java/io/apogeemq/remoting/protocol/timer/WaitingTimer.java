@@ -2,7 +2,6 @@ package io.apogeemq.remoting.protocol.timer;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import java.util.Objects;
 
 /**
@@ -29,9 +28,5 @@ public record WaitingTimer(
         Objects.requireNonNull(msgId, "msgId");
         Objects.requireNonNull(recallHandle, "recallHandle");
         Objects.requireNonNull(offsetMsgId, "offsetMsgId");
-    }
-
-    public static WaitingTimer read(JsonObject in) {
-        return in.as(WaitingTimer.class);
     }
 }

@@ -3,7 +3,6 @@ package io.apogeemq.remoting.protocol.topic;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 
 /**
  * A topic on one broker at a glance. Immutable.
@@ -61,9 +60,5 @@ public record TopicSummary(
                 putTps,
                 stored,
                 perSecond);
-    }
-
-    public static TopicSummary read(JsonObject in) {
-        return in.as(TopicSummary.class);
     }
 }
