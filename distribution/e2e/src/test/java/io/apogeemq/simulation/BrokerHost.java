@@ -4,6 +4,7 @@ import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.server.Health;
 import io.apogeemq.store.StoreException;
 import io.apogeemq.store.crash.SimulatedDisk;
 import io.apogeemq.store.file.StoreLayout;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +68,7 @@ final class BrokerHost {
     private boolean isDown = true;
     private boolean handsOver;
     private int starts;
-    private boolean wasRefused;
+    private String refusal; // null unless its last start on this disk has failed
     private boolean hasLostPages;
     private boolean isStale;
     private long spoiledUntil = -1;
@@ -136,19 +138,26 @@ final class BrokerHost {
                         BrokerServer opened = new BrokerServer(config(), process, disk);
                         opened.start();
                         broker = opened;
-                        wasRefused = false;
+                        refusal = null;
                     } catch (MqException
                             | StoreException
                             | UncheckedIOException
                             | CompletionException e) {
                         log.info("the broker does not start", e);
-                        wasRefused = true;
+                        refusal = String.valueOf(e.getMessage());
                         kill(Timeline.SECOND);
                     }
                 });
     }
 
-    private BrokerConfig config() {
+    /** Starts with these settings in place of its own earlier ones. */
+    void startWith(String... own) {
+        settings.clear();
+        settings.addAll(List.of(own));
+        start();
+    }
+
+    BrokerConfig config() {
         List<String> words = new ArrayList<>(SETTINGS);
         words.add("brokerIP1=" + ip);
         words.addAll(layout.settings(isConfiguredMaster));
@@ -203,7 +212,7 @@ final class BrokerHost {
     void replaceDisk(SimulatedDisk other) {
         kill(0);
         disk = other;
-        wasRefused = false;
+        refusal = null;
         isStale = true;
     }
 
@@ -246,7 +255,12 @@ final class BrokerHost {
 
     /** Whether its last start on this disk has failed. */
     boolean wasRefused() {
-        return wasRefused;
+        return refusal != null;
+    }
+
+    /** Why it {@link #wasRefused}. */
+    String refusal() {
+        return refusal;
     }
 
     boolean isDown() {
@@ -260,6 +274,10 @@ final class BrokerHost {
 
     boolean isRunning() {
         return broker != null;
+    }
+
+    Health health() {
+        return broker.health();
     }
 
     /** Collects all metrics, in the background. */
@@ -364,6 +382,18 @@ final class BrokerHost {
                                         ByteBuffer.wrap(disk.bytesOf(it))));
         files.values().removeIf(bytes -> bytes.equals(ByteBuffer.allocate(bytes.limit())));
         return files;
+    }
+
+    /** All files of the log, with a character for each byte. */
+    String logText() {
+        return textOf("commitlog");
+    }
+
+    /** The same for any folder of the store. */
+    String textOf(String folder) {
+        return disk.filesBelow(STORE.resolve(folder)).stream()
+                .map(it -> new String(disk.bytesOf(it), StandardCharsets.ISO_8859_1))
+                .collect(Collectors.joining());
     }
 
     /** What lies below has expired; 0 in a cluster where nothing may. */

@@ -135,6 +135,9 @@ final class Fleet implements AutoCloseable {
                         .on(RequestCode.GET_GONE_BROKERS, clusters::gone)
                         .on(RequestCode.REPORT_WAITING, clusters::noteWaiting)
                         .on(RequestCode.RETIRE_BROKER_NAME, new RouteAdminProcessor(routes)::retire)
+                        .on(
+                                RequestCode.WIPE_WRITE_PERM_OF_BROKER,
+                                new RouteAdminProcessor(routes)::wipeWritePermission)
                         .on(RequestCode.GET_NODE_STATE, node)
                         .on(RequestCode.FOUND_CLUSTER, node)
                         .on(RequestCode.PUT_PLAN, node)

@@ -1,6 +1,9 @@
 package io.apogeemq.simulation;
 
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.remoting.access.Rights;
+import io.apogeemq.remoting.access.Signers;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -29,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The remoting protocol on a simulated socket, a frame in each piece. */
 final class SimulatedConnection implements Connection {
@@ -36,6 +40,7 @@ final class SimulatedConnection implements Connection {
     private final SimulatedProcess process;
 
     private final ScheduledExecutorService ioThread;
+    private final Signers signers;
     private final FrameEncoder encoder = new FrameEncoder();
     private final FrameDecoder decoder =
             new FrameDecoder(FrameDecoder.MAX_FRAME_BYTES, new HeaderLayouts());
@@ -58,6 +63,12 @@ final class SimulatedConnection implements Connection {
         this.process = socket.process();
         use(processors, listener);
         this.ioThread = new SimulatedExecutor(process, () -> thread);
+        this.signers =
+                new Signers(
+                        remoteAddress().getAddress(),
+                        () -> Credentials.NONE,
+                        ioThread,
+                        new AtomicInteger());
         socket.inbox().onChange(() -> process.after(0, thread, this::read));
     }
 
@@ -96,10 +107,8 @@ final class SimulatedConnection implements Connection {
         isReading = true;
         if (route == null) {
             reply.fail(ResponseCode.REQUEST_CODE_NOT_SUPPORTED, "not supported");
-        } else if (route.executor() == null) {
-            reply.run(route.processor());
-        } else if (!reply.handOver(request, route.executor(), route.processor())) {
-            reply.fail(ResponseCode.SYSTEM_BUSY, "busy");
+        } else if (route.admission() == null || reply.isAdmitted(route)) {
+            reply.dispatch(route);
         }
         try {
             processors.publish();
@@ -201,9 +210,38 @@ final class SimulatedConnection implements Connection {
 
     private final class SimulatedReply implements Reply {
         private final RemotingCommand request;
+        private Rights rights = Rights.ALL;
 
         SimulatedReply(RemotingCommand request) {
             this.request = request;
+        }
+
+        /** If it is not, the request has been answered, or will be served again in its turn. */
+        boolean isAdmitted(ProcessorTable.Route route) {
+            try {
+                rights = route.admission().admit(request, signers);
+                return true;
+            } catch (Signers.NotYet turn) {
+                if (!turn.tryHold(() -> serve(request))) {
+                    fail(ResponseCode.SYSTEM_BUSY, turn.getMessage());
+                }
+            } catch (RequestRefused e) {
+                fail(e);
+            }
+            return false;
+        }
+
+        void dispatch(ProcessorTable.Route route) {
+            if (route.executor() == null) {
+                run(route.processor());
+            } else if (!handOver(request, route.executor(), route.processor())) {
+                fail(ResponseCode.SYSTEM_BUSY, "busy");
+            }
+        }
+
+        @Override
+        public Rights rights() {
+            return rights;
         }
 
         void run(RequestProcessor processor) {
@@ -220,6 +258,7 @@ final class SimulatedConnection implements Connection {
 
         @Override
         public void send(RemotingCommand response) {
+            rights.answered(response);
             if (isWanted()) {
                 response.answer(request.opaque(), request.encoding());
                 write(response);

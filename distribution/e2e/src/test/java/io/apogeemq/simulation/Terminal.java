@@ -5,6 +5,7 @@ import io.apogeemq.admin.MqAdminOverClient;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.ConnectionsOverCaller;
+import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -31,9 +32,20 @@ final class Terminal implements Caller {
 
     /** @param unused io threads, which a client wants even without sockets */
     Terminal(Timeline time, Network network, String host, String nameServer, EventLoops unused) {
+        this(time, network, host, nameServer, unused, Credentials.NONE);
+    }
+
+    /** The same for a user who signs all requests. */
+    Terminal(
+            Timeline time,
+            Network network,
+            String host,
+            String nameServer,
+            EventLoops unused,
+            Credentials user) {
         this.time = time;
         this.process = new SimulatedProcess(time, network, host);
-        this.client = process.client();
+        this.client = process.client().signingWith(() -> user);
         var settings =
                 ClientConnections.builder()
                         .nameServers(nameServer)

@@ -124,6 +124,22 @@ final class Timeline {
         suspend(resume -> after(nanos, resume));
     }
 
+    /** Repeats an attempt until it does not throw. After a minute it passes on the last failure. */
+    void retry(Runnable attempt) {
+        long deadline = now + 60 * SECOND;
+        while (true) {
+            try {
+                attempt.run();
+                return;
+            } catch (AssertionError | RuntimeException e) {
+                if (now >= deadline) {
+                    throw e;
+                }
+            }
+            sleep(50 * MILLISECOND);
+        }
+    }
+
     /** Ends the simulation unless something holds; nobody can catch that. */
     void check(boolean holds, Supplier<String> otherwise) {
         if (!holds) {

@@ -75,7 +75,7 @@ public final class SimulatedDisk implements StoreFiles {
     private long cutAt = NEVER;
     private boolean off;
     private boolean isFull;
-    private boolean isNearlyFull;
+    private int usedPercent = 50;
     private boolean isFailing;
     private boolean writesBack = true;
     private Predicate<Path> lostForces = path -> false;
@@ -146,7 +146,12 @@ public final class SimulatedDisk implements StoreFiles {
 
     /** Other files take 96 % of the space; writes still succeed. */
     public void setNearlyFull(boolean nearlyFull) {
-        isNearlyFull = nearlyFull;
+        fillTo(nearlyFull ? 96 : 50);
+    }
+
+    /** The disk looks so full, whatever is written or deleted. */
+    public void fillTo(int percent) {
+        usedPercent = percent;
     }
 
     /** From now on writes and forces of files answer EIO. */
@@ -499,7 +504,7 @@ public final class SimulatedDisk implements StoreFiles {
     @Override
     public long usableBytes(Path path) {
         checkPower();
-        return isFull ? 0 : TOTAL_BYTES / (isNearlyFull ? 25 : 2);
+        return isFull ? 0 : TOTAL_BYTES * (100 - usedPercent) / 100;
     }
 
     @Override

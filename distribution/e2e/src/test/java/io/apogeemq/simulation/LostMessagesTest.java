@@ -1,78 +1,70 @@
-package io.apogeemq.e2e.replication;
+package io.apogeemq.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.broker.BrokerServer;
-import io.apogeemq.common.GateOnly;
-import io.apogeemq.common.Live;
-import io.apogeemq.e2e.LogDamage;
-import io.apogeemq.store.file.StoreFiles;
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Path;
+import io.apogeemq.remoting.json.WireJson;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Doctor names the confirmed messages that can't be read, until an operator acknowledges that. */
-@Live
-@GateOnly
-class LostMessagesTest extends TwoSites {
+class LostMessagesTest extends ScriptedSites {
     private static final String IMPATIENT = "logRepairTimeout=0";
 
     @Test
-    void damageIsReportedOverRestartsUntilItIsAcknowledged() throws Exception {
+    void damageIsReportedOverRestartsUntilItIsAcknowledged() {
         east.start("a");
         send(east, 20);
         east.stop("a");
-        LogDamage.at(store("a"), sent.get(7));
+        DamagedByte.at(east.member("a"), sent.get(7));
         east.start("a");
-        new Traffic(east.nameServers()).consume(19);
+        east.consume(19);
         east.stop("a");
-        BrokerServer a = east.start("a");
+        BrokerHost a = east.start("a");
 
-        String report = run(east, "doctor").out().replaceAll("\\s+", " ");
+        String report = east.run("doctor").output().replaceAll("\\s+", " ");
         assertContains("(Orders=1)", report);
         assertContains("--upTo 1", report);
 
-        LogDamage.at(store("a"), sent.get(8));
-        LogDamage.at(store("a"), sent.get(9));
-        run(east, "storeVerify", "-b", a.address());
+        DamagedByte.at(east.member("a"), sent.get(8));
+        DamagedByte.at(east.member("a"), sent.get(9));
+        east.run("storeVerify -b " + a.address());
         assertEquals(Map.of("damaged", "Orders=3"), lost(a));
-        east.admin("acknowledgeLoss", "-b", a.address(), "--upTo", "1");
+        east.admin("acknowledgeLoss -b " + a.address() + " --upTo 1");
         assertEquals(Map.of("damaged", "Orders=2"), lost(a));
 
-        east.admin("acknowledgeLoss", "-b", a.address());
+        east.admin("acknowledgeLoss -b " + a.address());
         east.stop("a");
-        run(east, "storeVerify", "-b", east.start("a").address());
-        assertFalse(findings(east).contains("messages-lost"));
+        east.run("storeVerify -b " + east.start("a").address());
+        assertFalse(findings().contains("messages-lost"));
     }
 
     @Test
-    void aRepairAfterARestartEndsTheReport() throws Exception {
+    void aRepairAfterARestartEndsTheReport() {
         replicateAndStop(20);
-        LogDamage.at(store("a"), sent.get(7));
+        DamagedByte.at(east.member("a"), sent.get(7));
         east.start("a", IMPATIENT);
-        new Traffic(east.nameServers()).consume(19);
+        east.consume(19);
         east.stop("a");
-        BrokerServer a = east.start("a", IMPATIENT);
+        BrokerHost a = east.start("a", IMPATIENT);
         assertEquals(Map.of("damaged", "Orders=1"), lost(a));
 
-        east.startSlave("b", 1);
+        east.startSlave("b");
 
         until(() -> lost(a).isEmpty());
     }
 
     @Test
-    void anEmptiedLogIsCountedFromItsQueues() throws Exception {
+    void anEmptiedLogIsCountedFromItsQueues() {
         east.start("a");
         send(east, 20);
         east.stop("a");
         for (String name : List.of("commitlog", "checkpoint", "queues", "queues.bak")) {
-            StoreFiles.onDisk().deleteTree(store("a").resolve(name));
+            east.disk("a").remove(BrokerHost.STORE.resolve(name));
         }
         east.start("a");
         send(east, 30);
@@ -82,13 +74,13 @@ class LostMessagesTest extends TwoSites {
     }
 
     @Test
-    void aLostEndThatIsFetchedAgainIsNoLoss() throws Exception {
+    void aLostEndThatIsFetchedAgainIsNoLoss() {
         replicateAndStop(20);
         cutLog("b", 15);
         east.start("a");
-        BrokerServer b = east.startSlave("b", 1, IMPATIENT);
+        BrokerHost b = east.startSlave("b", IMPATIENT);
 
-        until(() -> b.health().isReady() && east.messages(b, "Orders", QUEUES) == 20);
+        until(() -> b.health().isReady() && east.messages(b) == 20);
 
         until(() -> lost(b).isEmpty());
     }
@@ -100,27 +92,27 @@ class LostMessagesTest extends TwoSites {
         send(east, 5);
         east.stop("a");
         east.start("b");
-        BrokerServer former = east.startSlave("a", 1);
+        BrokerHost former = east.startSlave("a");
         until(() -> east.status(former).state().equals("following"));
         send(east, 10);
         east.stop("a");
-        BrokerServer again = east.startSlave("a", 1);
+        BrokerHost again = east.startSlave("a");
         until(() -> again.health().isReady());
 
         assertEquals(Map.of("tail", "Orders=5"), lost(again));
-        assertTrue(findings(east).contains("messages-lost"));
+        assertTrue(findings().contains("messages-lost"));
     }
 
     @Test
-    void whatOnlyASlaveHasIsReportedUntilItLeads() throws Exception {
-        BrokerServer a = east.startMaster("a");
-        east.startSlave("b", 1);
+    void whatOnlyASlaveHasIsReportedUntilItLeads() {
+        BrokerHost a = east.startMaster("a");
+        east.startSlave("b");
         east.awaitMaster(a, 1);
         send(east, 10);
         east.stop("b");
         east.stop("a");
         east.startMaster("wiped");
-        BrokerServer b = east.startSlave("b", 1);
+        BrokerHost b = east.startSlave("b");
         until(() -> lost(b).equals(Map.of("tail", "Orders=10")));
         east.stop("wiped");
         east.stop("b");
@@ -130,31 +122,31 @@ class LostMessagesTest extends TwoSites {
 
     @Test
     void theOldSiteCountsWhatAForcedSwitchHasLeftBehind() {
-        BrokerServer a = east.start("a");
-        BrokerServer b = west.start("b", standby());
+        BrokerHost a = east.start("a");
+        BrokerHost b = west.start("b", standby());
         send(east, 10);
         awaitCopied(a, b);
         west.stop("b");
         send(east, 4);
         east.stop("a");
         b = west.start("b", standby());
-        west.admin("standbyPromote", "-b", b.address(), "--force");
+        west.admin("standbyPromote -b " + b.address() + " --force");
         assertEquals(Map.of("forced", "?"), lost(b));
 
-        BrokerServer old = east.start("a");
+        BrokerHost old = east.start("a");
 
         until(() -> lost(old).equals(Map.of("tail", "Orders=4")));
-        west.admin("standbyRejoin", "-b", old.address(), "--discard");
+        west.admin("standbyRejoin -b " + old.address() + " --discard");
         awaitCopied(b, old);
         assertEquals(Map.of("tail", "Orders=4"), lost(old));
     }
 
     @Test
     void anOrdinaryFailoverRaisesNothing() {
-        BrokerServer b = electTwo();
+        BrokerHost b = electTwo();
         east.stop("a");
         east.awaitMaster(b, 0);
-        BrokerServer a = east.startElected("a", Patience.with());
+        BrokerHost a = east.startElected("a");
         east.awaitMaster(b, 1);
 
         assertEquals(Map.of(), lost(a));
@@ -168,11 +160,10 @@ class LostMessagesTest extends TwoSites {
         east.awaitMaster(east.member("a"), 0);
         send(east, 3);
         east.stop("a");
-        BrokerServer b = east.startElected("b", Patience.with());
-        String force = "electMaster -c Cluster -bn group -b 2 -a " + east.controllerAddress();
-        until(() -> run(east, force.split(" ")).exitCode() == 0);
+        BrokerHost b = east.startElected("b");
+        eventually(() -> east.admin(east.election(2)));
         east.awaitMaster(b, 0);
-        BrokerServer a = east.startElected("a", Patience.with());
+        BrokerHost a = east.startElected("a");
         east.awaitMaster(b, 1);
 
         assertEquals(Map.of("forced", "?"), lost(b));
@@ -180,34 +171,29 @@ class LostMessagesTest extends TwoSites {
     }
 
     /** Returns the slave. */
-    private BrokerServer electTwo() {
-        BrokerServer a = east.startElected("a", Patience.with());
-        east.awaitMaster(a, 0);
-        BrokerServer b = east.startElected("b", Patience.with());
-        east.awaitSuccessor(a);
+    private BrokerHost electTwo() {
+        east.startPair();
         send(east, 10);
-        return b;
+        return east.member("b");
     }
 
     private void replicateAndStop(int messages) {
         east.start("a");
-        BrokerServer slave = east.startSlave("b", 1);
+        BrokerHost slave = east.startSlave("b");
         send(east, messages);
-        until(() -> slave.health().isReady() && east.messages(slave, "Orders", QUEUES) == messages);
+        until(() -> slave.health().isReady() && east.messages(slave) == messages);
         east.stop("b");
         east.stop("a");
     }
 
     /** Shortens the log within a message, and has the next start read all of it. */
-    private void cutLog(String member, int message) throws IOException {
-        LogDamage place = LogDamage.at(store(member), sent.get(message));
-        try (var log = new RandomAccessFile(place.file().toFile(), "rw")) {
-            log.setLength(place.position());
-        }
-        StoreFiles.onDisk().deleteTree(store(member).resolve("consumequeue"));
+    private void cutLog(String member, int message) {
+        int position = east.member(member).logText().indexOf(sent.get(message));
+        east.disk(member).truncate(BrokerHost.logFile(0), position);
+        east.disk(member).remove(BrokerHost.STORE.resolve("consumequeue"));
     }
 
-    private Map<String, String> lost(BrokerServer broker) {
+    private Map<String, String> lost(BrokerHost broker) {
         String prefix = "apogee.lostMessages.";
         return east.rows(broker).entrySet().stream()
                 .filter(it -> it.getKey().startsWith(prefix))
@@ -216,7 +202,15 @@ class LostMessagesTest extends TwoSites {
                                 it -> it.getKey().substring(prefix.length()), Map.Entry::getValue));
     }
 
-    private Path store(String member) {
-        return directory.resolve("east").resolve(member).resolve("data/store");
+    /** The kinds of the warnings and worse of doctor. */
+    private List<String> findings() {
+        return WireJson.object(
+                        east.run("doctor --output json").output().getBytes(StandardCharsets.UTF_8))
+                .arrayOrEmpty("findings")
+                .toObjects(it -> it)
+                .stream()
+                .filter(it -> !it.requireString("severity").equalsIgnoreCase("note"))
+                .map(it -> it.requireString("kind"))
+                .toList();
     }
 }
