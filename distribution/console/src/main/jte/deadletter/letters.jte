@@ -132,9 +132,6 @@
     </div>
     @template.deadletter.redrive(ui = ui, id = "redrive-all", group = group, title = ui.t("dlq.redrive." + scope), withRate = true, content = @`
       @template.deadletter.matching(ui = ui, selection = selection, view = view)
-      @if(wasRedriven && total.lacksStates())
-        @template.ui.notice(tone = "warn", content = @`${ui.t("dlq.redrive.again")}`)
-      @endif
     `)
     @template.deadletter.dismiss(ui = ui, id = "dismiss-all", group = group, title = ui.t("dlq.dismiss." + scope), content = @`
       @template.deadletter.matching(ui = ui, selection = selection, view = view)

@@ -49,7 +49,7 @@ public final class AccessDigest {
                 .map(key -> header(HMAC_FIELD, Optional.of(key)));
     }
 
-    /** The question for a master that runs 0.6.0 or shares no secret with this broker. */
+    /** The question for a master that shares no secret with this broker. */
     public CommandHeader plain() {
         return header(PLAIN_FIELD, Optional.empty());
     }

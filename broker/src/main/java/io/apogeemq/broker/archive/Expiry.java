@@ -242,7 +242,7 @@ final class Expiry {
         }
     }
 
-    /** A deleted topic keeps its objects in the chain until they are due: an older master would delete expired ones at once. */
+    /** A deleted topic keeps its objects in the chain until they are due. */
     private static Chain after(Chain chain, long millis, long delay) {
         Chain later = chain.with(chain.deletions().after(millis, chain.unwantedBelow(), delay));
         return later.deletions().dueBelow(delay) > later.first() ? later.allExpired() : later;

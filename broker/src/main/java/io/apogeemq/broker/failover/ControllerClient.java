@@ -78,16 +78,10 @@ final class ControllerClient {
         private static final long serialVersionUID = 1L;
 
         private final int code;
-        private final boolean isUnsupported;
 
         Refused(int code, String remark) {
             super("the controller answers " + ResponseCode.nameOf(code) + ": " + remark);
             this.code = code;
-            this.isUnsupported = ResponseCode.isUnsupported(code, remark);
-        }
-
-        boolean isUnsupported() {
-            return isUnsupported;
         }
 
         int code() {

@@ -100,17 +100,10 @@ final class Membership {
     }
 
     private StoreHistoryHeader history(long id) throws IOException {
-        try {
-            return controller
-                    .call(RequestCode.GET_STORE_HISTORY, registration(id, 0), NO_BODY)
-                    .fields()
-                    .as(StoreHistoryHeader.class);
-        } catch (ControllerClient.Refused e) {
-            if (!e.isUnsupported()) {
-                throw e;
-            }
-            return StoreHistoryHeader.NONE; // a controller of an earlier release
-        }
+        return controller
+                .call(RequestCode.GET_STORE_HISTORY, registration(id, 0), NO_BODY)
+                .fields()
+                .as(StoreHistoryHeader.class);
     }
 
     /** A store that is recovering knows why its log is shorter. */

@@ -84,18 +84,11 @@ final class Testimony {
                                                 store -> describe(id, store, below, it.logs())))
                         .map(MemberLog::toJson)
                         .orElse(NO_BODY);
-        try {
-            byte[] answer = controller.call(RequestCode.SHOW_LOG, header, body).body();
-            asked =
-                    Optional.of(answer)
-                            .filter(it -> it.length > 0)
-                            .map(it -> WireJson.read(it, Undecided.class));
-        } catch (ControllerClient.Refused e) {
-            if (!e.isUnsupported()) {
-                throw e;
-            }
-            asked = Optional.empty(); // a controller of an earlier release
-        }
+        byte[] answer = controller.call(RequestCode.SHOW_LOG, header, body).body();
+        asked =
+                Optional.of(answer)
+                        .filter(it -> it.length > 0)
+                        .map(it -> WireJson.read(it, Undecided.class));
     }
 
     /** Whether the members have compared their logs for lack of a master, since this broker last knew one. */

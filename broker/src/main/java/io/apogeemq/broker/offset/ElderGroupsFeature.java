@@ -159,7 +159,7 @@ public final class ElderGroupsFeature implements TopicChangeListener {
                 .toList();
     }
 
-    /** RocketMQ and releases up to 0.7.0 ignore the topics, and send all offsets. */
+    /** RocketMQ ignores the topics, and sends all offsets. */
     private CompletableFuture<Map<String, List<String>>> groupsByTopic(
             String address, byte[] topics) {
         return host.client()

@@ -61,9 +61,8 @@ final class SetChanges {
         if (!host.isMaster()) {
             BrokerConfigKeys.SCHEMA.update(
                     host.live().values(), changes); // refuses a wrong value first
-            List<String> warnings = new ArrayList<>(passOn(changes));
-            warnings.addAll(host.live().update(changes));
-            succeed.accept(warnings);
+            passOn(changes);
+            succeed.accept(host.live().update(changes));
             return;
         }
         List<String> warnings = new ArrayList<>(stored.orElseThrow().change(changes));
@@ -79,7 +78,7 @@ final class SetChanges {
                 });
     }
 
-    private List<String> passOn(Map<String, String> changes) {
+    private void passOn(Map<String, String> changes) {
         Map<String, String> ofSet = new TreeMap<>(changes);
         ofSet.keySet().removeIf(key -> !SetKeys.contains(key));
         String address =
@@ -97,14 +96,9 @@ final class SetChanges {
         } catch (IOException e) {
             throw PassedOn.unanswered(e.getCause());
         }
-        if (answer.isUnsupported()) {
-            return List.of(
-                    "only this member has the change, because its master runs an older release");
-        }
         if (!answer.isSuccess()) {
             throw new RequestRefused(answer.code(), "master " + address + ": " + answer.remark());
         }
-        return List.of();
     }
 
     void remove(String name, boolean mayShorten, Reply reply) {

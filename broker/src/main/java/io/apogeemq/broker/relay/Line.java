@@ -202,7 +202,7 @@ final class Line {
         if (answer.hasReason(Reason.HANDING_OVER)) {
             relay.noteResigned(asked);
         }
-        // A master of 0.5.0 does not know that the request is one-way, and lets it expire.
+        // Nobody else would repeat a one-way request.
         isMasterBusy = request.isRepeatedIfBusy() && answer.code() == ResponseCode.SYSTEM_BUSY;
         if (isMasterBusy || PassedOn.isTurnedAway(answer)) {
             putBack(place, request, answer.remark());

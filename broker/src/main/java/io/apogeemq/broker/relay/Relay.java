@@ -41,7 +41,7 @@ public final class Relay implements AutoCloseable {
     private final ConnectionUses uses = new ConnectionUses();
     private final HeldRequests held = new HeldRequests();
 
-    // Apart, since a master of 0.5.0 that hands over closes all connections but those of producers.
+    // Apart, so that consumers can be dismissed while the sends go on.
     private final Map<Connection, Line> sending = new ConcurrentHashMap<>();
     private final Map<Connection, Line> consuming = new ConcurrentHashMap<>();
 

@@ -21,7 +21,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /**
- * The log of another member, over the network. RocketMQ's brokers and earlier releases don't know READ_LOG, so they
+ * The log of another member, over the network. RocketMQ's brokers don't know READ_LOG, so they
  * are asked for one record at a time.
  *
  * <p>Threads: confined to one, which waits for the network.

@@ -47,7 +47,7 @@ final class ReplicaGate {
                 : admitByAddress(link, "its innerClientAuthenticationCredentials are not ours");
     }
 
-    /** For RocketMQ's slaves, earlier releases, and brokers without credentials. */
+    /** For RocketMQ's slaves and brokers without credentials. */
     BooleanSupplier admit(Link link) throws IOException {
         return admitByAddress(link, "it proves no secret");
     }

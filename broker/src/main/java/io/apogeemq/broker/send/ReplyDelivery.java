@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 final class ReplyDelivery {
     private static final String REQUESTER = "requester";
 
-    /** In place of {@link #REQUESTER}, so that a broker of 0.6.0 does not go by the client id alone. */
+    /** In place of {@link #REQUESTER}: the client id alone does not choose the connection. */
     private static final String SENDER = "sender";
 
     private static final String CORRELATION_ID = "correlationId";

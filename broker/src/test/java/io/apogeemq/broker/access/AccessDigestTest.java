@@ -26,7 +26,7 @@ class AccessDigestTest {
     private static final Credentials USER = new Credentials("alice", "hush-alice");
     private static final String NO_ANSWER = "";
 
-    /** As a standby of 0.6.0 sends it. */
+    /** As a standby without the secret sends it. */
     private static final String PLAIN =
             "4bf5122f344554c53bde2ebb8cd2b7e3d1600ad631c385a5d7cce23c7785459a";
 

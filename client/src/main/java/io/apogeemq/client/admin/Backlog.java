@@ -26,7 +26,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How far groups are behind, and how to move them. RocketMQ's brokers and older ones of ours tell only
+ * How far groups are behind, and how to move them. RocketMQ's brokers tell only
  * offsets: the figures that don't follow from those are unknown, and there are no previews.
  *
  * <p>Threads and errors: see {@link AdminClient}.

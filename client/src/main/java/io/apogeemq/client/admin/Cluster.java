@@ -199,7 +199,7 @@ public final class Cluster {
 
     /**
      * The settings that the replica set of a broker has stored. Empty if it stores no changes: each member of a set
-     * without nodes, of a standby or of an older release has only its own file.
+     * without nodes or of a standby has only its own file.
      */
     public Optional<Map<String, String>> storedSettings(String brokerAddress) {
         return SettingRows.stored(brokerStatus(brokerAddress));
@@ -354,7 +354,7 @@ public final class Cluster {
         askArchive(brokerAddress, change);
     }
 
-    /** Gives up the lost objects of a folder. Returns false if the master tells that there were none, which 0.6.0 never does. */
+    /** Gives up the lost objects of a folder. Returns false if the master tells that there were none. */
     public boolean forgetArchived(String brokerAddress, String folder) {
         byte[] answer =
                 askArchive(

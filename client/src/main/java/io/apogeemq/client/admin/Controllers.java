@@ -137,8 +137,7 @@ public final class Controllers {
     }
 
     /**
-     * Tells the node of a name server that one of its {@code laterNodes} has no data. Tell only a node that waits for it,
-     * since one of release 0.7 would end every wait.
+     * Tells the node of a name server that one of its {@code laterNodes} has no data.
      */
     public void foundClusterWithout(String nameServer, String laterNode) {
         calls.ask(

@@ -84,7 +84,7 @@ public final class CopyJobs {
         act(masterAddress, CopyJobRequestHeader.FORGET, name);
     }
 
-    /** Like {@link #forget}, but the name stays taken, so a late {@link #start} does nothing. Earlier releases free it. */
+    /** Like {@link #forget}, but the name stays taken, so a late {@link #start} does nothing. */
     public void retire(String masterAddress, String name) {
         CommandHeader header =
                 out -> {

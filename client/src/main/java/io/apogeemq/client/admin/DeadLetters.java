@@ -197,7 +197,7 @@ public final class DeadLetters {
                                 : message.storeTimestamp() <= filter.endMillis());
     }
 
-    /** The dead letters of a group on one broker; empty if it keeps no states, as RocketMQ's and those of earlier releases. */
+    /** The dead letters of a group on one broker; empty if it keeps no states, as RocketMQ's. */
     public Optional<LetterQueue> states(String brokerAddress, String group) {
         try {
             return Optional.of(

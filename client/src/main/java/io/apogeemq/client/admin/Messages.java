@@ -275,7 +275,7 @@ public final class Messages {
 
     /**
      * Like {@link #byKey}, but also finds messages that wait for their time or their commit. Without a topic it searches
-     * all topics that the user may read. RocketMQ's brokers and earlier releases can do neither.
+     * all topics that the user may read. RocketMQ's brokers can do neither.
      *
      * @param isUniqueKey whether only the producer-assigned id counts
      */
@@ -320,7 +320,7 @@ public final class Messages {
 
     /**
      * What has become of a message: its own state, or its state in each group in which it has failed. Empty on
-     * RocketMQ's brokers and earlier releases.
+     * RocketMQ's brokers.
      *
      * @param physicalOffset of any of its records on that broker
      */
@@ -338,8 +338,7 @@ public final class Messages {
     }
 
     /**
-     * All that has happened to a message on one broker, in the groups that the user may see. Empty on RocketMQ's brokers
-     * and earlier releases.
+     * All that has happened to a message on one broker, in the groups that the user may see. Empty on RocketMQ's brokers.
      *
      * @param physicalOffset of any of its records on that broker
      */

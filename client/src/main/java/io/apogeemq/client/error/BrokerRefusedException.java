@@ -49,7 +49,7 @@ public final class BrokerRefusedException extends ClientException {
         return code;
     }
 
-    /** Whether the server lacks this request: it is RocketMQ's, or of an earlier release. */
+    /** Whether the server lacks this request, as RocketMQ's servers lack ours. */
     public boolean isUnsupported() {
         return ResponseCode.isUnsupported(code, remark);
     }

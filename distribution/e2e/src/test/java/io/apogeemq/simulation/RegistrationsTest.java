@@ -83,7 +83,7 @@ class RegistrationsTest {
     }
 
     @Test
-    void aNameServerThatReturnsWithAnOlderReleaseGetsWholeTables() {
+    void aNameServerThatReturnsAsApachesGetsWholeTables() {
         play(
                 1,
                 10,

@@ -154,18 +154,19 @@ public final class Founding implements AutoCloseable {
     private boolean look() {
         boolean hasData = servers.hasControllerData();
         List<String> nodes = possibleNodes();
-        Map<String, Optional<NodeState>> answers = hasData ? Map.of() : ask(nodes);
-        if (Plan.newestOf(answers.values().stream().flatMap(Optional::stream).toList())
+        Map<String, NodeState> answers = hasData ? Map.of() : ask(nodes);
+        if (Plan.newestOf(List.copyOf(answers.values()))
                 .filter(it -> it.knows(node.get().name()) && it.isNewerThan(node.get().recorded()))
                 .isPresent()) {
             return false; // it has other nodes or controllers, and arrives within seconds
         }
-        boolean exists = hasData || answers.values().stream().anyMatch(Founding::mayHaveData);
+        boolean exists =
+                hasData || answers.values().stream().anyMatch(NodeState::hasControllerData);
         boolean hasController = node.get().plan().controllerNodes().contains(node.get().name());
         boolean isFound = hasData || (!hasController && (exists || state().hasLog()));
         note(isFound || exists || isForced ? Finding.NONE : judge(nodes, answers));
-        // New controllers may be the majority of a plan's. Without a plan, the node may be one of
-        // 0.5 that has no data.
+        // New controllers may be the majority of a plan's. Without a plan, the node with data may
+        // be a founder that still needs this one.
         servers.allowFounding(!isFound && (!exists || node.get().recorded().version() == 0));
         boolean mayGetPlan = !exists && clock.nanoTime() - startNanos < TIME_FOR_PLAN.toNanos();
         servers.runController(!finding.isWaiting() && !(hasController && mayGetPlan));
@@ -181,16 +182,10 @@ public final class Founding implements AutoCloseable {
         return Stream.concat(now.plan().nodes().stream(), later).distinct().toList();
     }
 
-    /** A node of an earlier release runs its controller in any case. */
-    private static boolean mayHaveData(Optional<NodeState> answer) {
-        return answer.map(NodeState::hasControllerData).orElse(true);
-    }
-
-    private Finding judge(List<String> nodes, Map<String, Optional<NodeState>> answers) {
+    private Finding judge(List<String> nodes, Map<String, NodeState> answers) {
         List<String> absent = nodes.stream().filter(it -> !answers.containsKey(it)).toList();
-        List<NodeState> states = answers.values().stream().flatMap(Optional::stream).toList();
-        boolean isUsed = states.stream().anyMatch(NodeState::hasJoined);
-        boolean hasLog = states.stream().anyMatch(NodeState::hasLog);
+        boolean isUsed = answers.values().stream().anyMatch(NodeState::hasJoined);
+        boolean hasLog = answers.values().stream().anyMatch(NodeState::hasLog);
         if (isUsed && absent.isEmpty()) {
             marker.noteAllSets(); // this folder may be new, but its replica sets are not
         }
@@ -210,8 +205,8 @@ public final class Founding implements AutoCloseable {
     }
 
     /** Without those that are silent. A silent node delays nothing once another has the data. */
-    private Map<String, Optional<NodeState>> ask(List<String> nodes) {
-        Map<String, Optional<NodeState>> answers = new ConcurrentHashMap<>();
+    private Map<String, NodeState> ask(List<String> nodes) {
+        Map<String, NodeState> answers = new ConcurrentHashMap<>();
         var found = new CompletableFuture<Void>();
         CompletableFuture<?>[] calls =
                 nodes.stream()
@@ -221,7 +216,7 @@ public final class Founding implements AutoCloseable {
                                                 .thenAccept(
                                                         answer -> {
                                                             answers.put(peer, answer);
-                                                            if (mayHaveData(answer)) {
+                                                            if (answer.hasControllerData()) {
                                                                 found.complete(null);
                                                             }
                                                         }))
@@ -230,19 +225,14 @@ public final class Founding implements AutoCloseable {
         return Map.copyOf(answers);
     }
 
-    /** Empty for a node of an earlier release. */
-    private CompletableFuture<Optional<NodeState>> ask(String peer) {
+    private CompletableFuture<NodeState> ask(String peer) {
         if (peer.equals(node.get().name())) {
-            return CompletableFuture.completedFuture(Optional.of(state()));
+            return CompletableFuture.completedFuture(state());
         }
         var request = RemotingCommand.request(RequestCode.GET_NODE_STATE, CommandHeader.EMPTY);
         return client.call(ClusterPlan.nameServerOf(peer), request, TIMEOUT)
                 .thenApply(Response::take)
-                .thenApply(
-                        it ->
-                                it.isUnsupported()
-                                        ? Optional.empty()
-                                        : Optional.of(stateIn(it, peer)));
+                .thenApply(it -> stateIn(it.requireSuccess(), peer));
     }
 
     /** A node whose plan can't be read counts as silent, since that plan may have other controllers. */

@@ -55,7 +55,7 @@ public record Plan(
         return WireJson.read(text.getBytes(StandardCharsets.UTF_8), Plan.class);
     }
 
-    /** Empty if only nodes of release 0.5 have answered, or none. */
+    /** Empty if no node has told a plan. */
     public static Optional<Plan> newestOf(List<NodeState> nodes) {
         return nodes.stream()
                 .map(NodeState::plan)

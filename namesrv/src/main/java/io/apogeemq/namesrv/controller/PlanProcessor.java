@@ -43,7 +43,7 @@ record PlanProcessor(Consensus raft, Executor commands) {
                 granted -> reply.succeed());
     }
 
-    /** What changes nothing stays out of the log, where release 0.5 could not read it. */
+    /** What changes nothing stays out of the log. */
     private CompletableFuture<Answer> decide(PutPlan command, ControllerState state) {
         Decision trial = state.apply(command);
         return trial.state().equals(state)

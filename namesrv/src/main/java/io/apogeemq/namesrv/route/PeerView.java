@@ -35,11 +35,6 @@ record PeerView(ClusterInfo cluster, HeaderFields fields) {
         return new PeerView(ClusterInfo.fromJson(answer.body()), answer.fields());
     }
 
-    /** Release 0.6.0 tells none, and names a master until it drops it. */
-    boolean tellsEpochs() {
-        return fields.has(NodeLookup.TROUBLED);
-    }
-
     boolean isTroubled() {
         return fields.booleanOr(NodeLookup.TROUBLED, false);
     }
@@ -52,7 +47,7 @@ record PeerView(ClusterInfo cluster, HeaderFields fields) {
     /** The node of the master that it hears. */
     Optional<String> masterNode(String set) {
         return Optional.ofNullable(cluster.brokerAddrTable().get(set))
-                .filter(it -> !tellsEpochs() || epoch(set) >= 0)
+                .filter(it -> epoch(set) >= 0)
                 .flatMap(BrokerData::masterAddress)
                 .map(HostAndPort::hostOf);
     }

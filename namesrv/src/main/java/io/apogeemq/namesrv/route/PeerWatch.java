@@ -245,7 +245,6 @@ public final class PeerWatch implements AutoCloseable {
                     "this node does not keep up with the others: run 'mqadmin doctor'");
         }
         return views.stream()
-                .filter(PeerView::tellsEpochs)
                 .flatMap(
                         view ->
                                 around.sets().stream()
@@ -301,9 +300,7 @@ public final class PeerWatch implements AutoCloseable {
         if (node.isEmpty() || heardOrNull == null) {
             return node.isPresent();
         }
-        return view.tellsEpochs()
-                ? view.epoch(set) > heardOrNull.dataVersion().stateVersion()
-                : isSilent(node.get());
+        return view.epoch(set) > heardOrNull.dataVersion().stateVersion();
     }
 
     private void fail(Throwable cause) {

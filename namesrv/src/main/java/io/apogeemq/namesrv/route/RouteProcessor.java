@@ -33,7 +33,7 @@ public final class RouteProcessor implements RequestProcessor {
     /** Release 4.9.4, the first to accept quoted broker ids. */
     private static final int FIRST_VERSION_WITH_STANDARD_JSON = 401;
 
-    /** A client gives up after 3 s. Brokers register within 2 s, and those of 0.5 within 10 s. */
+    /** A client gives up after 3 s. Brokers register within 2 s. */
     private static final Duration LONGEST_HOLD = Duration.ofSeconds(2);
 
     private static final Duration TIME_TO_REGISTER = Duration.ofSeconds(10);

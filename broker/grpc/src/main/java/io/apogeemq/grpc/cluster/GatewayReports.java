@@ -73,7 +73,7 @@ public final class GatewayReports implements AutoCloseable {
         }
     }
 
-    /** The answers don't matter: brokers of earlier releases refuse the report, and the next one follows soon. */
+    /** The answers don't matter: Apache's brokers refuse the report, and the next one follows soon. */
     private void report(boolean isStopping) {
         byte[] body = body(process.vitalsOfGateway(), isStopping, MAX_REFUSALS);
         Clock.SYSTEM.awaitEnd(

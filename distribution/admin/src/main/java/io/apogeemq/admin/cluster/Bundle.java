@@ -234,7 +234,7 @@ final class Bundle implements AutoCloseable {
 
     private static String why(Asked<?> asked) {
         if (asked.isUnsupported()) {
-            return "the server does not know the request; it is Apache's, or an older release";
+            return "the server does not know the request; it is Apache's";
         }
         return (asked.isDenied() ? "this user may not ask for it: " : "") + asked.problem();
     }

@@ -103,7 +103,7 @@ public final class FoundCluster {
             throw new CommandFailed(
                     "no node answers at "
                             + call.nameServers()
-                            + "; try again when they have started. They need release 0.6 or later, and with TLS this command needs --context");
+                            + "; try again when they have started. With TLS, this command needs --context");
         }
         return states;
     }

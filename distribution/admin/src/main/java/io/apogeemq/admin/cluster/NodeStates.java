@@ -83,9 +83,6 @@ record NodeStates(List<NodeState> nodes, SyncStateData sets) {
 
     /** Why these states are older than the plan of the leading controller. Throws if that does not answer. */
     List<String> behind(String controllers, AdminClient admin) {
-        if (nodes.stream().anyMatch(it -> it.plan().isEmpty())) {
-            return List.of(); // beside release 0.5 no plan is recorded
-        }
         String leader = admin.controllers().metadata(controllers).controllerLeaderAddress();
         if (leader.isEmpty()) {
             return List.of("no controller leads; more than half of them must run");

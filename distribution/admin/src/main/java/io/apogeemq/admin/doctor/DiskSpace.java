@@ -84,7 +84,6 @@ final class DiskSpace implements Check {
         }
     }
 
-    /** Release 0.6.0 tells no id, so there the size has to do. */
     private static List<Object> diskOnNode(BrokerFacts broker) {
         StatusRows status = broker.status().answer().orElseThrow();
         return List.of(
@@ -93,7 +92,6 @@ final class DiskSpace implements Check {
                 status.logDisk().map(StatusRows.Disk::totalBytes));
     }
 
-    /** Our older releases lack this row too. */
     private static boolean isOurs(BrokerFacts broker) {
         return broker.status()
                 .answer()
@@ -101,7 +99,7 @@ final class DiskSpace implements Check {
                 .isPresent();
     }
 
-    /** Apache's broker and our older releases cut both ratios to their defaults. */
+    /** Apache's broker cuts both ratios to their defaults. */
     private static Map<String, String> inEffect(Map<String, String> settings, BrokerFacts broker) {
         if (isOurs(broker)) {
             return settings;

@@ -63,7 +63,6 @@ final class ExpiringCertificates implements Check {
         if (!closed.isEmpty()) {
             findings.add(
                     Finding.of(Kind.PARTLY_CHECKED, Severity.NOTE, About.CLUSTER)
-                            .variant("closed")
                             .names("servers", closed));
         }
     }

@@ -39,7 +39,7 @@ public record NodeLayout(
                                     .filter(it -> !plan.isDone()),
                             ZoneSafety.of(plan, plan.now().sets(), nodes)));
         }
-        // The nodes may differ in replicaSets, and those of release 0.5 don't tell it.
+        // The nodes may differ in replicaSets.
         List<String> names = nodes.get(0).nodes();
         String prefix =
                 Plan.newestOf(nodes).map(it -> it.now().prefix()).orElse(ClusterPlan.USUAL_PREFIX);

@@ -14,8 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Brokers of a cluster whose users differ: one is new, was down during a change, or has other ACL files. */
@@ -95,28 +93,16 @@ final class UnlikeUsers implements Check {
 
     @Override
     public void run(ClusterFacts cluster, Findings findings) {
-        Set<String> uncompared = new TreeSet<>();
         for (Facts one : cluster.users()) {
             if (!one.rights().isEmpty()) {
                 findings.add(
                         finding(one, one.rights())
                                 .command("listUser", "-c", one.broker().cluster()));
             }
-            if (one.passwords().isUnsupported()) {
-                uncompared.add(one.broker().address());
-                uncompared.add(one.other().address());
-            } else {
-                one.passwords()
-                        .neededFor(Kind.UNLIKE_USERS, findings)
-                        .filter(it -> !it.isEmpty())
-                        .ifPresent(it -> findings.add(finding(one, it).variant("passwords")));
-            }
-        }
-        if (!uncompared.isEmpty()) { // scripts expect exit code 0 during an upgrade
-            findings.add(
-                    Finding.of(Kind.PARTLY_CHECKED, Severity.NOTE, About.CLUSTER)
-                            .variant("passwords")
-                            .names("servers", uncompared));
+            one.passwords()
+                    .neededFor(Kind.UNLIKE_USERS, findings)
+                    .filter(it -> !it.isEmpty())
+                    .ifPresent(it -> findings.add(finding(one, it).variant("passwords")));
         }
     }
 

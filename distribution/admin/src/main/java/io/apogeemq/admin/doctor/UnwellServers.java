@@ -8,7 +8,6 @@ import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.admin.finding.Severity;
 import io.apogeemq.remoting.protocol.guard.AccessMode;
 import io.apogeemq.remoting.protocol.inspect.Vitals;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -112,23 +111,13 @@ final class UnwellServers implements Check {
         }
     }
 
-    /** A server of an earlier release is healthy, and scripts expect exit code 0 during an upgrade. */
     private static void noteUntold(ClusterFacts cluster, Findings findings) {
-        List<String> earlier = new ArrayList<>();
         for (AccessFacts server : cluster.access()) {
             Asked<Vitals.Report> asked = cluster.vitals().reports().get(server.about());
-            boolean isOurs = server.state().answer().isPresent();
-            if (isOurs && asked.isUnsupported()) {
-                earlier.add(asked.server());
-            } else if (isOurs || server.isBroker()) {
+            if (server.state().answer().isPresent() || server.isBroker()) {
                 List.of(Kind.SERVER_UNWELL, Kind.RESTART_WOULD_FAIL, Kind.REQUESTS_REFUSED)
                         .forEach(it -> asked.neededFor(it, findings));
             }
-        }
-        if (!earlier.isEmpty()) {
-            findings.add(
-                    Finding.of(Kind.PARTLY_CHECKED, Severity.NOTE, About.CLUSTER)
-                            .names("servers", earlier));
         }
     }
 

@@ -85,7 +85,7 @@ record VitalFacts(Map<About, Asked<Vitals.Report>> reports) {
         return reports.keySet().stream().filter(it -> reports.get(it).hasTimedOut()).toList();
     }
 
-    /** Empty for RocketMQ's servers, and for ours of earlier releases. */
+    /** Empty for RocketMQ's servers. */
     Optional<Vitals> of(About server) {
         return reports.get(server).answer().map(Vitals.Report::own);
     }

@@ -15,7 +15,7 @@ public record Unchecked(List<Kind> kinds, Reason reason, List<String> servers) {
     public enum Reason {
         /** The server or client did not answer, or answered with an error. */
         NO_ANSWER,
-        /** The server does not know the request, like Apache RocketMQ's and older ones of ours. */
+        /** The server does not know the request, like Apache RocketMQ's. */
         NOT_SUPPORTED,
         /** The server wants credentials, or a user with more rights. */
         NOT_ALLOWED;

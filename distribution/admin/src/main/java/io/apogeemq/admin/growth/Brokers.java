@@ -80,8 +80,7 @@ public final class Brokers {
                                 + broker
                                 + "' at "
                                 + address
-                                + " is Apache's or of an earlier release, and can't take part:"
-                                + " migrate or upgrade it first, or use the mqadmin of its release");
+                                + " is Apache's, and can't take part: migrate it first");
             }
             if (e.code() == ResponseCode.ILLEGAL_OPERATION
                     || e.code() == ResponseCode.INVALID_PARAMETER) {
@@ -157,7 +156,7 @@ public final class Brokers {
 
     /** Also the slaves must know plans, since any of them may become the master. */
     public void requireAbleToRecord(Collection<String> brokers) {
-        var little = new SettingScope("none", Set.of()); // earlier releases refuse any
+        var little = new SettingScope("none", Set.of()); // Apache's brokers refuse any
         brokers.forEach(it -> settings(it, little));
         for (BrokerNode node : admin.cluster().brokers()) {
             if (!node.isMaster() && brokers.contains(node.brokerName())) {

@@ -1,6 +1,5 @@
 package io.apogeemq.admin.growth;
 
-import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -17,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -101,17 +99,16 @@ record Handover(Session session, String target) {
             create(source, topic);
             readers.forEach(group -> claim(brokers.topic(target, topic), group));
         }
-        Consumer<List<CopyRange>> start =
-                ranges ->
-                        copying.start(
-                                new CopyOrder(
-                                        copying.name(), source, topic, topic, true, ranges, rate));
         List<CopyRange> finished = brokers.topic(source, topic).offsetsOf(work.group()).finished();
-        try {
-            start.accept(CopyRange.without(work.ranges(), finished));
-        } catch (CommandFailed e) { // an earlier release takes one range for each queue
-            start.accept(work.ranges());
-        }
+        copying.start(
+                new CopyOrder(
+                        copying.name(),
+                        source,
+                        topic,
+                        topic,
+                        true,
+                        CopyRange.without(work.ranges(), finished),
+                        rate));
         recorded.await(copying::incomplete);
     }
 

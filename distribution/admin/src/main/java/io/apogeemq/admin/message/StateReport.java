@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The state of a message as its broker tells it, in the words of the console. RocketMQ's brokers and earlier releases
+ * The state of a message as its broker tells it, in the words of the console. RocketMQ's brokers
  * tell none.
  */
 record StateReport(LocatedMessage located, List<MessageState> states) {

@@ -294,7 +294,7 @@ final class ImportPlan {
                                 + setting.name()
                                 + " is left out: broker "
                                 + address
-                                + " is Apache's or of an earlier release");
+                                + " is Apache's");
             } else if (!oldSettings
                     .computeIfAbsent(address, it -> new HashSet<>(old.get()))
                     .contains(setting)) {

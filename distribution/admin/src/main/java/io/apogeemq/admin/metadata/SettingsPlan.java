@@ -1,7 +1,6 @@
 package io.apogeemq.admin.metadata;
 
 import io.apogeemq.admin.CommandFailed;
-import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.operation.SettingValue;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.client.admin.AdminClient;
@@ -42,13 +41,11 @@ final class SettingsPlan {
                     "the file has settings, which need Get and Update on the cluster; leave them to an administrator");
         }
         declared.forEach(it -> plan(set.address(), set.config(), set.stored(), it));
-        for (String slave : declared.isEmpty() ? List.<String>of() : set.slaves()) {
-            if (set.stored().isEmpty() || isOfOlderRelease(slave)) {
+        if (set.stored().isEmpty() && !declared.isEmpty()) {
+            for (String slave : set.slaves()) {
                 Map<String, String> config = admin.cluster().brokerConfig(slave);
                 declared.forEach(it -> plan(slave, config, Optional.empty(), it));
             }
-        }
-        if (set.stored().isEmpty() && !declared.isEmpty()) {
             absentMembers()
                     .forEach(
                             it ->
@@ -56,13 +53,6 @@ final class SettingsPlan {
                                             "%s of %s is down, and its replica set stores no settings; apply the file again when it is back"
                                                     .formatted(it, set.name())));
         }
-    }
-
-    /** During an upgrade, it would not take the settings from its master. */
-    private boolean isOfOlderRelease(String slave) {
-        return Asked.of(slave, () -> admin.cluster().storedSettings(slave).isEmpty())
-                .answer()
-                .orElse(false);
     }
 
     /** A value that only the node's file has is stored too, so that a new machine gets it. */

@@ -40,10 +40,7 @@ public record OldPasswordUse(List<String> clients, Duration unwatched, List<Stri
         List<OldPasswordClients> told = new ArrayList<>();
         for (var asked :
                 Asked.each(fanout, brokers, it -> it, it -> users.oldPasswordClients(it, user))) {
-            String why =
-                    asked.isUnsupported()
-                            ? "it is Apache's, or of an earlier release"
-                            : asked.problem();
+            String why = asked.isUnsupported() ? "it is Apache's" : asked.problem();
             asked.answer()
                     .ifPresentOrElse(
                             told::add, () -> problems.add(asked.server() + " can't tell: " + why));

@@ -40,10 +40,10 @@ public record BrokerRow(BrokerNode broker, Map<String, String> status) {
         return decimalOf(text(key));
     }
 
-    /** Such as "0.7.0" or "RocketMQ 5.4.0"; empty if it did not respond. Up to 0.6.0, ours don't tell theirs. */
+    /** Such as "0.7.0" or "RocketMQ 5.4.0"; empty if it did not respond. */
     public String release() {
-        if (status.containsKey(StatusKeys.STORE_STATE)) {
-            return status.getOrDefault(StatusKeys.RELEASE, "<=0.6.0");
+        if (status.containsKey(StatusKeys.RELEASE)) {
+            return text(StatusKeys.RELEASE);
         }
         return text("brokerVersionDesc").replaceFirst("^V", "RocketMQ ").replace('_', '.');
     }

@@ -83,17 +83,12 @@ final class FollowedSite implements ClusterOrigin {
     private Plan runningPlan() {
         var nodes = new RunningNodes(call.admin(), call.fanout());
         try {
-            nodes.requireAnswer();
+            return nodes.requirePlan();
         } catch (CommandFailed e) {
             throw new CommandFailed(
                     "the active site must run, and accept the user and password of '%s': %s"
                             .formatted(context.file(), e.getMessage()));
         }
-        if (nodes.plan().isEmpty()) {
-            throw new CommandFailed(
-                    "the active site must have nodes of release 0.6 or later; upgrade it first");
-        }
-        return nodes.plan().orElseThrow();
     }
 
     private static void requireFit(Plan plan, List<String> standbyNodes) {

@@ -72,11 +72,7 @@ public final class PlanEditor {
         this.admin = admin;
         this.fanout = fanout;
         this.nodes = nodes;
-        nodes.requireAnswer();
-        if (nodes.plan().isEmpty()) {
-            requirePresentRelease();
-        }
-        this.present = nodes.plan().orElseThrow();
+        this.present = nodes.requirePlan();
     }
 
     public Plan present() {
@@ -154,7 +150,6 @@ public final class PlanEditor {
     }
 
     private Plan checked(Plan next) {
-        requirePresentRelease();
         for (String node : present.now().nodes()) {
             Optional<NodeState> state = nodes.state(node);
             if (state.isEmpty() && next.goal().nodes().contains(node)) {
@@ -175,14 +170,6 @@ public final class PlanEditor {
             }
         }
         return next;
-    }
-
-    private void requirePresentRelease() {
-        if (!nodes.outdated().isEmpty()) {
-            throw refusal(
-                    "%s is a node of release 0.5, or no node at all; upgrade all nodes first"
-                            .formatted(nodes.outdated().get(0)));
-        }
     }
 
     private void requireSameList(NodeState node) {

@@ -76,7 +76,7 @@ record PlanText(Invocation call, Context context, RunningNodes nodes, Plan plan)
                     zoneText.print(out);
                     if (plan.version() == 1 && !plan.isDone()) {
                         out.println(
-                                "From this change on, the nodes can't go back to release 0.5, and they ignore nodes and replicaSets in node.conf.");
+                                "From this change on, the nodes ignore nodes and replicaSets in node.conf.");
                     }
                     printPorts(out);
                     if (changesMachines) {

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 
 /**
  * The command replaceNode. It writes the new machine's folder, records the replacement, and makes the controllers
- * forget the dead brokers. Until the cluster has a plan, the record is at the NameServers, where nodes of release 0.5
- * find it too. Each step can be repeated. The new controller keeps the id of the dead one, and votes only when it has
+ * forget the dead brokers. Until the cluster has a plan, the record is at the NameServers.
+ * Each step can be repeated. The new controller keeps the id of the dead one, and votes only when it has
  * copied the data.
  *
  * <p>Threads: confined to the main thread.
@@ -83,11 +83,11 @@ public final class ReplaceNode {
 
     private void run() {
         var nodes = new RunningNodes(admin, call.fanout());
-        nodes.requireAnswer();
+        Plan present = nodes.requirePlan();
         PlanEditor.requireSilent(
                 admin, dead, "only a dead node can be replaced, so stop it for good first");
-        nodes.plan().ifPresent(it -> SilentNode.requireDead(call, it.now(), dead));
-        Optional<Plan> recorded = nodes.plan().filter(Plan::isRecorded);
+        SilentNode.requireDead(call, present.now(), dead);
+        Optional<Plan> recorded = Optional.of(present).filter(Plan::isRecorded);
         String controllers =
                 recorded.map(it -> it.now().controllers()).or(context::controllers).orElseThrow();
         Map<String, Group> sets =

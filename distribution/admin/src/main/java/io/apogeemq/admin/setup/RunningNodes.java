@@ -67,7 +67,7 @@ public final class RunningNodes {
         return new PlanClient(admin.connections()::call, admin.connections().clock());
     }
 
-    /** Empty also if the controller is silent, or of release 0.5. */
+    /** Empty also if the controller is silent. */
     private static Optional<Plan> planAt(PlanClient client, String controller) {
         return client.await(client.planAt(controller).handle((it, any) -> Optional.ofNullable(it)))
                 .filter(it -> it.version() > 0)
@@ -80,7 +80,7 @@ public final class RunningNodes {
         }
     }
 
-    /** The newest. It is empty if no node answers, or only those of release 0.5. */
+    /** The newest. It is empty if no node answers. */
     public Optional<Plan> plan() {
         return plan;
     }
@@ -98,28 +98,15 @@ public final class RunningNodes {
         return states().stream().filter(it -> it.name().equals(node)).findFirst();
     }
 
-    /** The NameServers that answer, but know no plan. */
-    List<String> outdated() {
-        return asked.values().stream()
-                .filter(
-                        it ->
-                                it.isUnsupported()
-                                        || it.answer()
-                                                .filter(one -> one.plan().isEmpty())
-                                                .isPresent())
-                .map(Asked::server)
-                .toList();
-    }
-
-    /** @throws CommandFailed unless a NameServer has told whether it knows a plan */
-    void requireAnswer() {
-        if (plan.isEmpty() && outdated().isEmpty()) {
-            throw new CommandFailed(
-                    "no node answers at %s: %s"
-                            .formatted(
-                                    String.join(";", asked.keySet()),
-                                    asked.values().iterator().next().problem()));
-        }
+    /** @throws CommandFailed if no node answers */
+    Plan requirePlan() {
+        return plan.orElseThrow(
+                () ->
+                        new CommandFailed(
+                                "no node answers at %s: %s"
+                                        .formatted(
+                                                String.join(";", asked.keySet()),
+                                                asked.values().iterator().next().problem())));
     }
 
     /** Why a node of the plan has no state. */

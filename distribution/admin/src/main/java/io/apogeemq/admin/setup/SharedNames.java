@@ -17,7 +17,7 @@ import org.apache.commons.cli.Option;
 
 /**
  * The names that the certificates of all nodes have, such as that of a load balancer. The administrator's
- * folder keeps them in a file of their own, because the tools of 0.5 refuse a context with an unknown key.
+ * folder keeps them in a file of their own.
  *
  * <p>Threads: immutable. Errors: {@link UsageProblem} or {@link CommandFailed}.
  */

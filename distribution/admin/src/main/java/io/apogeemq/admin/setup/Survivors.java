@@ -219,7 +219,7 @@ final class Survivors {
             if (!key.hasEffect()
                     || theirs.isEmpty()
                     || isLeftOut.test(key)
-                    // A node of 0.5 tells an empty one, which would switch the default off.
+                    // An empty one would switch the default off.
                     || (name.equals("tlsEnable") && !theirs.contains("false"))
                     || DERIVED.matcher(name).matches()) {
                 continue;

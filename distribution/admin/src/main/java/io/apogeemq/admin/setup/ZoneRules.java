@@ -44,7 +44,7 @@ final class ZoneRules {
     static void requireOnAll(List<String> nodes, Zones zones) {
         if (!zones.lackedBy(nodes).isEmpty()) {
             throw PlanEditor.refusal(
-                    "no zone is known of %s; set nodeZone in node.conf there, and restart each with a release later than 0.7"
+                    "no zone is known of %s; set nodeZone in node.conf there, and restart each"
                             .formatted(String.join(", ", zones.lackedBy(nodes))));
         }
         requireOneSpelling(zones);

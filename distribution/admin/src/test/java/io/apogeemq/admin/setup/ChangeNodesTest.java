@@ -130,7 +130,7 @@ class ChangeNodesTest {
                 "is copied to " + NEW + " (100 MiB)",
                 "broker-e begins on",
                 "10951",
-                "release 0.5",
+                "ignore nodes and replicaSets in node.conf",
                 "topicExpand",
                 "standby",
                 "checkNodes --wait");
@@ -225,8 +225,6 @@ class ChangeNodesTest {
 
     @Test
     void refusesAClusterThatIsNotReady() throws IOException {
-        nodes.ownPlans.put(THREE, "");
-        assertRefused(REMOVE, THREE + ":9876 is a node of release 0.5");
         nodes.ownPlans.put(
                 THREE,
                 Plan.unrecorded(

@@ -50,7 +50,7 @@ public record Broker(
     public record Load(
             @Doc("ApogeeMQ or RocketMQ") String product,
             @Doc("The release of RocketMQ whose protocol it speaks") String version,
-            @Doc("Its own release; <=0.6.0 for those that do not tell it") String release,
+            @Doc("Its own release") String release,
             long startedMillis,
             @Doc("Messages stored a second, over the last minute") double inTps,
             @Doc("Messages delivered a second, over the last minute") double outTps,

@@ -430,7 +430,7 @@ public final class MessageFinder {
                                 .toList()));
     }
 
-    /** Adds to what is known. RocketMQ's brokers and earlier releases search one topic at a time. */
+    /** Adds to what is known. RocketMQ's brokers search one topic at a time. */
     private Copies topicByTopic(
             Lineup asked, String uniqueKey, List<String> topics, boolean firstOnly, Copies known) {
         Budget budget = budgets.get();

@@ -18,8 +18,8 @@ class BrokerLoadTest {
     }
 
     @Test
-    void aBrokerThatTellsNoReleaseIsAnEarlierOneOrApaches() {
-        assertEquals("<=0.6.0", load(Map.of("apogee.storeState", "writable")).release());
+    void aBrokerThatTellsNoReleaseIsApaches() {
+        assertEquals("0.9.0", load(Map.of("apogee.release", "0.9.0")).release());
         assertEquals("RocketMQ 4.9.8", load(Map.of("brokerVersionDesc", "V4_9_8")).release());
     }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apogeemq.console.TwoTeams;
 import io.apogeemq.e2e.Deadline;
@@ -185,14 +184,10 @@ class ProceduresIT {
         Path earlier = folder.resolve("earlier");
         Install old =
                 Install.in(earlier.resolve("release"), Path.of(Install.property("upgrade.from")));
-        assumeTrue(Files.exists(old.script("mqnode")), "that release has no nodes");
         shop.close();
         machines.close();
         machines = new Machines(earlier, desk, old);
-        boolean lacksSharedNames = old.home().endsWith("apogeemq-0.5.0");
-        String setUp = block("set-up").replaceAll("@[abc]", ""); // up to 0.7 there are no zones
-        machines.run(
-                "set-up", lacksSharedNames ? setUp.replaceFirst(" --sharedName \\S+", "") : setUp);
+        follow("set-up");
         openShop(earlier);
 
         assertUpgrades(earlier);

@@ -2,7 +2,6 @@ package io.apogeemq.e2e.failover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.e2e.Deadline;
@@ -92,7 +91,6 @@ class StandbyNodesIT {
     void anEarlierReleaseGetsAStandby() throws IOException {
         Install old =
                 Install.in(folder.resolve("release"), Path.of(Install.property("upgrade.from")));
-        assumeTrue(!old.home().toString().matches(".*-0\\.[0-5]\\.\\d+"), "its nodes tell no plan");
 
         setUpSites(old);
 
@@ -216,9 +214,7 @@ class StandbyNodesIT {
         // Nodes that share a busy machine start slowly.
         String block =
                 Procedures.byName().get(procedure).get(0).replace("--wait 120", "--wait 600");
-        block =
-                block.replaceAll(
-                        "@[abc]\\b", ""); // the first site may have a release without zones
+        block = block.replaceAll("@[abc]\\b", ""); // a site of one node has no zones
         run(procedure, 0, NODES > 1 ? block : block.replaceAll("[, ](mq|dr)[23]", ""));
     }
 

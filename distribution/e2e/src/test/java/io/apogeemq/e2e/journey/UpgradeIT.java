@@ -74,7 +74,7 @@ class UpgradeIT {
             cluster.step("up-" + node, () -> cluster.restart(node, Install.shared(), log::evict));
         }
         nodes.useToolsOf(Install.shared());
-        // The last release must go on with stored settings that it doesn't know.
+        // The last release must go on with the settings that this build has stored.
         nodes.mqadmin("updateBrokerConfig -k minPasswordLength -v 12");
         log.assertIsKept();
     }

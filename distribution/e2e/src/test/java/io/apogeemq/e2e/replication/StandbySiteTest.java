@@ -236,7 +236,7 @@ class StandbySiteTest extends TwoSites {
         assertContains("000504x", truncated("east/a"));
     }
 
-    /** Such a master ignores the HMAC, as one of 0.6.0 does. */
+    /** Such a master ignores the HMAC. */
     @Test
     void aMasterWithoutTheServersSecretStillComparesTheRules() throws IOException {
         east.start(

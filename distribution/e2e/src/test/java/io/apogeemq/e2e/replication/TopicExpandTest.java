@@ -164,9 +164,9 @@ class TopicExpandTest extends TwoBrokerFixture {
     void refusesABrokerWhoseSlaveCouldNotTakeThePlanOver() {
         cluster.registerForeign("b", 1);
 
-        cluster.assertRefused("topicExpand -t Orders -b b", "Apache's or of an earlier release");
-        cluster.assertRefused("topicMove -t Orders --to b", "Apache's or of an earlier release");
-        cluster.assertRefused("brokerDrain -b a", "Apache's or of an earlier release");
+        cluster.assertRefused("topicExpand -t Orders -b b", "is Apache's");
+        cluster.assertRefused("topicMove -t Orders --to b", "is Apache's");
+        cluster.assertRefused("brokerDrain -b a", "is Apache's");
         assertEquals(List.of(), cluster.plans("a"));
     }
 

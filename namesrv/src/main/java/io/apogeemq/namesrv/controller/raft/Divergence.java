@@ -84,8 +84,7 @@ final class Divergence {
     }
 
     /**
-     * Whether Ratis may see a call of this leader. One that gives no answer is trusted, as those of
-     * release 0.5 must be.
+     * Whether Ratis may see a call of this leader. One that gives no answer is trusted.
      *
      * @param ask sends a question to the leader's {@link #compare}
      */
@@ -160,10 +159,9 @@ final class Divergence {
                 });
     }
 
-    /** Whether a candidate has applied other entries than this member. Release 0.6 sends no outline. */
+    /** Whether a candidate has applied other entries than this member. */
     boolean contradicts(String outline) {
-        return !outline.isEmpty()
-                && machine.history().contradicts(historyIn(WireJson.object(outline)));
+        return machine.history().contradicts(historyIn(WireJson.object(outline)));
     }
 
     private static History historyIn(JsonObject outline) {

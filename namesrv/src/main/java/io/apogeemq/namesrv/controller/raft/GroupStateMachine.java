@@ -158,7 +158,6 @@ final class GroupStateMachine extends BaseStateMachine {
         return mayHaveSnapshot ? super.getLatestSnapshot() : null;
     }
 
-    /** Release 0.5 finds the members of the state where it expects them, and ignores the history. */
     private String snapshotText() {
         return "{\"history\":" + WireJson.text(history) + ',' + WireJson.text(state).substring(1);
     }

@@ -199,7 +199,6 @@ final class LeaderAppends {
             throws IOException {
         String id = receiver(request);
         var reply = AppendEntriesReplyProto.parseFrom(calls.await(id, answer));
-        calls.requireSender(id, reply.getServerReply());
         if (isAccepted(request, reply)) {
             contact.onReply(id, request.getLeaderTerm(), sentNanos);
         } else if (reply.getResult() == AppendResult.NOT_LEADER) {

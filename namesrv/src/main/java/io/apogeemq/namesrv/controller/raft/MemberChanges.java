@@ -185,7 +185,7 @@ final class MemberChanges {
 
     private void requireFit(String id, String address, PeerStatus peer) {
         if (peer.equals(PeerStatus.UNSUPPORTED)) {
-            throw refused("'%s' is no controller, or must be upgraded first", address);
+            throw refused("'%s' is no controller of ApogeeMQ", address);
         }
         if (!peer.id().equals(id) || !peer.group().equals(config.group())) {
             throw refused(

@@ -19,7 +19,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
@@ -119,15 +118,6 @@ final class PeerCalls {
         }
     }
 
-    /** Release 0.6 also answers calls that were meant for another member. */
-    void requireSender(String id, RaftRpcReplyProto reply) throws IOException {
-        String sender = reply.getReplyId().toStringUtf8();
-        if (!sender.equals(id)) {
-            failed.add(id);
-            throw new IOException("controller '" + sender + "' answers in place of '" + id + "'");
-        }
-    }
-
     /** While any member is slow or fails, finds out who answers at each address and how fast. Call it each second. */
     void probe() {
         Set<String> ids = new HashSet<>(failed);
@@ -149,7 +139,7 @@ final class PeerCalls {
     }
 
     private void requireMember(String id, String address, PeerStatus status) {
-        if (!status.id().equals(id) && !status.equals(PeerStatus.UNSUPPORTED)) {
+        if (!status.id().equals(id)) {
             client.disconnect(address); // it would outlast the correction of the name
             if (unreachable.pass() != LogThrottle.SUPPRESSED) {
                 log.warn(

@@ -36,7 +36,7 @@ record PeerStatus(
         @Wire.Name("changing") @Wire.Default boolean isChanging)
         implements BoundBody {
 
-    /** A controller of an older release: it runs, but does not know the request. */
+    /** A server that is none of our controllers: it runs, but does not know the request. */
     static final PeerStatus UNSUPPORTED =
             new PeerStatus("", "", "", true, Map.of(), Map.of(), false, 0, 0, false);
 

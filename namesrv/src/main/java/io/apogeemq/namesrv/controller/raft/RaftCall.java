@@ -7,7 +7,7 @@ enum RaftCall {
     SNAPSHOT,
     START_ELECTION,
 
-    /** Ours, with JSON in both directions: see {@link Divergence}. Release 0.5 refuses it. */
+    /** Ours, with JSON in both directions: see {@link Divergence}. */
     COMPARE;
 
     boolean isFromLeader() {

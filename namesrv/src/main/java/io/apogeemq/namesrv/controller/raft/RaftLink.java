@@ -344,7 +344,6 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         byte[] answer =
                 request.getPreVote() ? preVote(id, request) : insist(RaftCall.VOTE, id, request);
         var reply = RequestVoteReplyProto.parseFrom(answer);
-        calls.requireSender(id, reply.getServerReply());
         if (reply.getShouldShutdown()) {
             isDismissed = true;
         }
@@ -392,7 +391,6 @@ final class RaftLink implements RaftServerRpc, ServerFactory {
         String id = request.getServerRequest().getReplyId().toStringUtf8();
         var answer = calls.send(RaftCall.SNAPSHOT, id, request.toByteArray(), longTimeout());
         var reply = InstallSnapshotReplyProto.parseFrom(calls.await(id, answer));
-        calls.requireSender(id, reply.getServerReply());
         if (reply.getResult() == InstallSnapshotResult.NOT_LEADER) {
             appends.onRefusal(id, request.getLeaderTerm(), reply.getTerm());
         }

@@ -15,11 +15,11 @@ import java.util.Optional;
  * @param markerProblem why that marker can't be written; usually empty
  * @param logEnds by replica set, without the stores that can't be opened
  * @param absent the nodes that it waits for
- * @param plan the text of its plan, also of one that is not recorded; empty from release 0.5
+ * @param plan the text of its plan, also of one that is not recorded
  * @param roomBytes what its disk can take before the stores delete or refuse messages
  * @param logBytes by replica set: what a copy of its log takes
  * @param progress only from the node whose controller leads, while the plan is not done
- * @param zone its {@code nodeZone}; empty if it has none, and up to release 0.7
+ * @param zone its {@code nodeZone}; empty if it has none
  */
 public record NodeState(
         String name,
