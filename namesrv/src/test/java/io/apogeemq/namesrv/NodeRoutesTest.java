@@ -46,6 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The name servers of two nodes, of which each hears only one master. */
 @Live
 class NodeRoutesTest {
+    private static final CommandHeader EPOCHS = out -> out.put(NodeLookup.EPOCH_OF + "b", 1);
+
     @TempDir Path home;
     private RunningNamesrv own;
     private RunningNamesrv peer;
@@ -112,23 +114,23 @@ class NodeRoutesTest {
     }
 
     @Test
-    void aPeerThatTellsNoEpochsLendsToo() {
+    void aLenderThatRefusesRoutesLeavesTheOwnOnes() {
         byte[] info = peer.call(RequestCode.GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY).body();
         var table =
                 ProcessorTable.builder()
                         .on(
                                 RequestCode.GET_BROKER_CLUSTER_INFO,
-                                (any, reply) -> reply.succeed(null, info))
+                                (any, reply) -> reply.succeed(EPOCHS, info))
                         .build();
-        try (var loops = new EventLoops("old-io", 1, EventLoops.Transport.AUTO);
-                var old =
+        try (var loops = new EventLoops("lender-io", 1, EventLoops.Transport.AUTO);
+                var lender =
                         new RemotingServer(
                                 ServerConfig.onPort(0), loops, table, ConnectionListener.NONE)) {
-            old.start();
-            own.watch("127.0.0.1:" + old.port(), "b");
+            lender.start();
+            own.watch("127.0.0.1:" + lender.port(), "b");
 
             soonHas("far:2", RequestCode.GET_BROKER_CLUSTER_INFO, CommandHeader.EMPTY);
-            assertEquals(List.of("self:1"), masters(own.requireRoute("Both")), "it refuses routes");
+            assertEquals(List.of("self:1"), masters(own.requireRoute("Both")));
         }
     }
 
@@ -150,7 +152,7 @@ class NodeRoutesTest {
                 ProcessorTable.builder()
                         .on(
                                 RequestCode.GET_BROKER_CLUSTER_INFO,
-                                (any, reply) -> reply.succeed(null, info))
+                                (any, reply) -> reply.succeed(EPOCHS, info))
                         .on(RequestCode.GET_ROUTEINFO_BY_TOPIC, echo)
                         .build();
         try (var loops = new EventLoops("lender-io", 1, EventLoops.Transport.AUTO);

@@ -40,7 +40,7 @@ public record BrokerRow(BrokerNode broker, Map<String, String> status) {
         return decimalOf(text(key));
     }
 
-    /** Such as "0.7.0" or "RocketMQ 5.4.0"; empty if it did not respond. */
+    /** Such as "0.9.0" or "RocketMQ 5.4.0"; empty if it did not respond. */
     public String release() {
         if (status.containsKey(StatusKeys.RELEASE)) {
             return text(StatusKeys.RELEASE);

@@ -15,7 +15,7 @@ import java.util.List;
  * have dropped one that the administrator's folder still has. Threads: immutable.
  */
 record NodeTrust(List<X509Certificate> authorities) {
-    /** @param known the administrator's; they count if no node tells*/
+    /** @param known the administrator's; they count if no node tells */
     static NodeTrust of(Invocation call, List<String> nameServers, List<X509Certificate> known) {
         List<X509Certificate> told =
                 new Fanout()

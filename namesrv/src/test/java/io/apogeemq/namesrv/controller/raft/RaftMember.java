@@ -13,6 +13,7 @@ import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.controller.RaftMessageRequestHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
@@ -248,7 +249,8 @@ final class RaftMember implements AutoCloseable {
     }
 
     CompletableFuture<Response> deliver(RaftCall call, MessageLite.Builder body) {
-        var header = new RaftMessageRequestHeader(call.name(), false, "", "");
+        var header =
+                new RaftMessageRequestHeader(call.name(), false, "", WireJson.text(History.EMPTY));
         var request =
                 RemotingCommand.request(
                         RequestCode.RAFT_MESSAGE, header, body.build().toByteArray());
