@@ -32,9 +32,6 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
-import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
-import io.apogeemq.remoting.protocol.controller.RegisterToControllerRequestHeader;
-import io.apogeemq.remoting.protocol.controller.StoreHistoryHeader;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
@@ -52,7 +49,6 @@ import io.apogeemq.remoting.transport.ConnectionOptions;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -223,26 +219,6 @@ public final class BrokerGroup implements AutoCloseable {
             this.controllers = address;
         }
         return controllers;
-    }
-
-    /** Asks for an election as a broker does, and returns why there is none. */
-    String askForMaster() {
-        CommandHeader header =
-                new ElectMasterRequestHeader(
-                        "Cluster", "group", ElectMasterRequestHeader.NO_BROKER, false);
-        RemotingCommand request =
-                RemotingCommand.request(RequestCode.CONTROLLER_ELECT_MASTER, header);
-        return call(controllers, request, answer -> String.valueOf(answer.remark()));
-    }
-
-    /** The confirmed offset in the last heartbeat of a member. */
-    long reportedOffset(BrokerServer member, long id) {
-        CommandHeader header =
-                new RegisterToControllerRequestHeader("Cluster", "group", id, member.address(), 0);
-        return call(
-                controllers,
-                RemotingCommand.request(RequestCode.GET_STORE_HISTORY, header),
-                answer -> answer.fields().as(StoreHistoryHeader.class).confirmedOffset());
     }
 
     public void stopController() {
@@ -420,10 +396,6 @@ public final class BrokerGroup implements AutoCloseable {
         namesrv.close();
     }
 
-    void wipeWritePermission() {
-        askNameServer(RequestCode.WIPE_WRITE_PERM_OF_BROKER, out -> out.put("brokerName", "group"));
-    }
-
     /** Whether the route of the cluster's own topic lets producers write. */
     boolean isRouteWritable() {
         byte[] route =
@@ -443,36 +415,11 @@ public final class BrokerGroup implements AutoCloseable {
         }
     }
 
-    /** Sends a single heartbeat of a consumer. */
-    void join(BrokerServer broker, String group, String clientId) {
-        String heartbeat =
-"""
-{"clientID":"%s","producerDataSet":[],"consumerDataSet":[{"groupName":"%s","consumeType":"CONSUME_PASSIVELY",
-"messageModel":"CLUSTERING","consumeFromWhere":"CONSUME_FROM_FIRST_OFFSET","subscriptionDataSet":[]}]}
-"""
-                        .formatted(clientId, group);
-        RemotingCommand request =
-                RemotingCommand.request(
-                        RequestCode.HEART_BEAT,
-                        CommandHeader.EMPTY,
-                        heartbeat.getBytes(StandardCharsets.UTF_8));
-        client.call(broker.address(), request, PATIENCE).join().release();
-    }
-
-    /** The members of a consumer group, as JSON. */
-    String consumers(BrokerServer broker, String group) {
-        return call(
-                broker,
-                RequestCode.GET_CONSUMER_LIST_BY_GROUP,
-                out -> out.put("consumerGroup", group),
-                answer -> new String(answer.bodyBytes(), StandardCharsets.UTF_8));
-    }
-
     /** Ids of the queues of "Orders" that a client gets; empty if the request is refused. */
     public Optional<List<Integer>> lock(BrokerServer broker, String clientId, int... queueIds) {
         return call(
                 broker,
-                lockRequest(RequestCode.LOCK_BATCH_MQ, clientId, queueIds),
+                lockRequest(clientId, queueIds),
                 answer ->
                         Optional.of(answer)
                                 .filter(it -> it.code() == ResponseCode.SUCCESS)
@@ -485,20 +432,13 @@ public final class BrokerGroup implements AutoCloseable {
                                 .map(held -> held.stream().map(MessageQueue::queueId).toList()));
     }
 
-    public void unlock(BrokerServer broker, String clientId, int... queueIds) {
-        call(
-                broker,
-                lockRequest(RequestCode.UNLOCK_BATCH_MQ, clientId, queueIds),
-                RemotingCommand::code);
-    }
-
-    private static RemotingCommand lockRequest(int code, String clientId, int... queueIds) {
+    private static RemotingCommand lockRequest(String clientId, int... queueIds) {
         List<MessageQueue> queues =
                 Arrays.stream(queueIds)
                         .mapToObj(id -> new MessageQueue("Orders", "group", id))
                         .toList();
         return RemotingCommand.request(
-                code,
+                RequestCode.LOCK_BATCH_MQ,
                 CommandHeader.EMPTY,
                 new LockBatchRequestBody("G", clientId, queues, false).toJson());
     }

@@ -77,7 +77,8 @@ final class LiveTraffic implements AutoCloseable {
     /** Waits until sends succeed, and every message acknowledged so far is consumed. */
     void awaitAll() {
         int before = acknowledged.size();
-        Deadline.await(() -> acknowledged.size() > before + 10, () -> "no send succeeds");
+        Deadline.await(
+                () -> acknowledged.size() > before + 10, () -> "no send succeeds: " + failures);
         Set<String> missing = ConcurrentHashMap.newKeySet();
         missing.addAll(acknowledged);
         Deadline.await(
@@ -86,10 +87,6 @@ final class LiveTraffic implements AutoCloseable {
                     return missing.isEmpty();
                 },
                 () -> "not consumed: " + missing);
-    }
-
-    Set<String> failures() {
-        return Set.copyOf(failures);
     }
 
     @Override

@@ -2,8 +2,6 @@ package io.apogeemq.e2e.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.apogeemq.common.group.SubscriptionGroupConfig;
-import io.apogeemq.common.message.MessageId;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.remoting.client.ClientConfig;
@@ -12,13 +10,11 @@ import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
-import io.apogeemq.remoting.protocol.group.SubscriptionGroupConfigJson;
 import io.apogeemq.remoting.protocol.offset.QueryConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import io.apogeemq.remoting.protocol.topic.TopicConfigList;
-import io.apogeemq.remoting.protocol.transaction.EndTransactionRequestHeader;
 import io.apogeemq.remoting.server.ConnectionListener;
 import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -33,9 +29,6 @@ final class StateCalls implements AutoCloseable {
             new RemotingClient(
                     ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE);
 
-    /** A half message. */
-    record Half(long queueOffset, long physicalOffset, String id) {}
-
     void setTopics(String broker, TopicConfig... topics) {
         succeed(
                 broker,
@@ -43,13 +36,6 @@ final class StateCalls implements AutoCloseable {
                         RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
                         CommandHeader.EMPTY,
                         new TopicConfigList(List.of(topics)).toJson()));
-    }
-
-    void deleteTopic(String broker, String topic) {
-        succeed(
-                broker,
-                RemotingCommand.request(
-                        RequestCode.DELETE_TOPIC_IN_BROKER, out -> out.put("topic", topic)));
     }
 
     Optional<TopicConfig> topic(String broker, String topic) {
@@ -60,23 +46,6 @@ final class StateCalls implements AutoCloseable {
                 it -> TopicConfigJson.fromJson(it.bodyBytes()));
     }
 
-    void setGroup(String broker, SubscriptionGroupConfig group) {
-        succeed(
-                broker,
-                RemotingCommand.request(
-                        RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
-                        CommandHeader.EMPTY,
-                        SubscriptionGroupConfigJson.toJson(group)));
-    }
-
-    Optional<SubscriptionGroupConfig> group(String broker, String group) {
-        return find(
-                broker,
-                RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG,
-                out -> out.put("group", group),
-                it -> SubscriptionGroupConfigJson.fromJson(it.bodyBytes()));
-    }
-
     // ---- the group "G" in queue 0
 
     void commit(String broker, String topic, long offset) {
@@ -85,19 +54,6 @@ final class StateCalls implements AutoCloseable {
                 RemotingCommand.request(
                         RequestCode.UPDATE_CONSUMER_OFFSET,
                         new UpdateConsumerOffsetRequestHeader("G", topic, 0, offset)));
-    }
-
-    void resetToStart(String broker, String topic) {
-        succeed(
-                broker,
-                RemotingCommand.request(
-                        RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
-                        out -> {
-                            out.put("topic", topic);
-                            out.put("group", "G");
-                            out.put("timestamp", 0L);
-                            out.put("isForce", "true");
-                        }));
     }
 
     /** The offset, or -1. */
@@ -116,36 +72,6 @@ final class StateCalls implements AutoCloseable {
         for (int i = 0; i < count; i++) {
             succeed(broker, message(topic, properties));
         }
-    }
-
-    Half sendHalf(String broker, String topic, String id) {
-        return call(
-                broker,
-                message(topic, "TRAN_MSG\1true\2PGROUP\1P\2UNIQ_KEY\1" + id),
-                it ->
-                        new Half(
-                                it.fields().requireLong("queueOffset"),
-                                MessageId.parse(it.fields().requireString("msgId"))
-                                        .physicalOffset(),
-                                id));
-    }
-
-    /** Returns the response code. */
-    int end(String broker, Half half, int decision) {
-        var header =
-                new EndTransactionRequestHeader(
-                        "",
-                        "P",
-                        half.queueOffset,
-                        half.physicalOffset,
-                        decision,
-                        false,
-                        half.id,
-                        half.id);
-        return call(
-                broker,
-                RemotingCommand.request(RequestCode.END_TRANSACTION, header),
-                RemotingCommand::code);
     }
 
     private static RemotingCommand message(String topic, String properties) {

@@ -52,7 +52,7 @@ abstract class TwoSites {
         east.close();
     }
 
-    void fillFirstFile(BrokerServer a) {
+    private void fillFirstFile(BrokerServer a) {
         try (Producer producer = new Traffic(east.nameServers()).producer()) {
             while (status(a).logEnd() < BrokerGroup.LOG_FILE_BYTES) {
                 producer.send(Message.builder("Large").body(noise()).build());
