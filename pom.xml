@@ -94,6 +94,13 @@
         <rocketmq4.zstd.version>1.5.2-2</rocketmq4.zstd.version>
         <spring-boot.version>3.4.5</spring-boot.version>
         <rocketmq-spring.version>2.3.3</rocketmq-spring.version>
+        <!-- The oldest versions that an application may bring, as docs/reference/clients.md names them. -->
+        <oldest.micrometer.version>1.12.0</oldest.micrometer.version>
+        <oldest.opentelemetry.version>1.31.0</oldest.opentelemetry.version>
+        <oldest.lz4.version>1.8.0</oldest.lz4.version>
+        <oldest.slf4j.version>1.7.21</oldest.slf4j.version>
+        <!-- The platform of JUnit 5.9. -->
+        <oldest.junit-platform.version>1.9.0</oldest.junit-platform.version>
 
         <lint.generated/>
         <errorprone.version>2.42.0</errorprone.version>

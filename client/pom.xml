@@ -31,17 +31,18 @@
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-api</artifactId>
         </dependency>
-        <!-- For client.telemetry. An application that uses it has its own version. -->
+        <!-- For client.telemetry. An application that uses it has its own version.
+             These are the oldest, because with newer ones the compiler picks overloads that older ones lack. -->
         <dependency>
             <groupId>io.micrometer</groupId>
             <artifactId>micrometer-core</artifactId>
-            <version>${micrometer.version}</version>
+            <version>${oldest.micrometer.version}</version>
             <optional>true</optional>
         </dependency>
         <dependency>
             <groupId>io.opentelemetry</groupId>
             <artifactId>opentelemetry-api</artifactId>
-            <version>${opentelemetry.version}</version>
+            <version>${oldest.opentelemetry.version}</version>
             <optional>true</optional>
         </dependency>
         <dependency>

@@ -30,13 +30,13 @@
         <dependency>
             <groupId>io.micrometer</groupId>
             <artifactId>micrometer-core</artifactId>
-            <version>${micrometer.version}</version>
+            <version>${oldest.micrometer.version}</version>
             <scope>provided</scope>
         </dependency>
         <dependency>
             <groupId>io.opentelemetry</groupId>
             <artifactId>opentelemetry-api</artifactId>
-            <version>${opentelemetry.version}</version>
+            <version>${oldest.opentelemetry.version}</version>
             <scope>provided</scope>
         </dependency>
         <!-- Their native code knows the names of their classes, so they stay as they are. -->

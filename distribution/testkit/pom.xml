@@ -288,6 +288,64 @@
                             <outputDirectory>${project.build.directory}/old-libraries</outputDirectory>
                         </configuration>
                     </execution>
+                    <execution>
+                        <id>oldest-of-applications</id>
+                        <phase>pre-integration-test</phase>
+                        <goals>
+                            <goal>copy</goal>
+                        </goals>
+                        <configuration>
+                            <artifactItems>
+                                <artifactItem>
+                                    <groupId>io.micrometer</groupId>
+                                    <artifactId>micrometer-core</artifactId>
+                                    <version>${oldest.micrometer.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.micrometer</groupId>
+                                    <artifactId>micrometer-commons</artifactId>
+                                    <version>${oldest.micrometer.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.opentelemetry</groupId>
+                                    <artifactId>opentelemetry-api</artifactId>
+                                    <version>${oldest.opentelemetry.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.opentelemetry</groupId>
+                                    <artifactId>opentelemetry-context</artifactId>
+                                    <version>${oldest.opentelemetry.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.slf4j</groupId>
+                                    <artifactId>slf4j-api</artifactId>
+                                    <version>${oldest.slf4j.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.slf4j</groupId>
+                                    <artifactId>slf4j-simple</artifactId>
+                                    <version>${oldest.slf4j.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>com.github.luben</groupId>
+                                    <artifactId>zstd-jni</artifactId>
+                                    <version>${rocketmq4.zstd.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.lz4</groupId>
+                                    <artifactId>lz4-java</artifactId>
+                                    <version>${oldest.lz4.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.junit.platform</groupId>
+                                    <artifactId>junit-platform-console-standalone</artifactId>
+                                    <version>${oldest.junit-platform.version}</version>
+                                </artifactItem>
+                            </artifactItems>
+                            <stripVersion>true</stripVersion>
+                            <outputDirectory>${project.build.directory}/oldest-of-applications</outputDirectory>
+                        </configuration>
+                    </execution>
                 </executions>
             </plugin>
             <plugin>

@@ -1,7 +1,10 @@
 package io.apogeemq.rules;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -173,6 +176,22 @@ class ModuleRulesTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(
                         "io.micrometer..", "io.opentelemetry..", "io.apogeemq.client.telemetry..")
+                .check(ours);
+    }
+
+    /** The client and the test kit log through the application's slf4j, and the kit bundles parts of most modules. */
+    @Test
+    void loggingUsesOnlyWhatSlf4jOneHas() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackage("io.apogeemq.logging..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.slf4j.spi..", "org.slf4j.event..")
+                .orShould()
+                .callMethodWhere(
+                        target(owner(resideInAPackage("org.slf4j")))
+                                .and(target(nameMatching("at[A-Z].*|.*(Level|Builder|ByKey)"))))
                 .check(ours);
     }
 

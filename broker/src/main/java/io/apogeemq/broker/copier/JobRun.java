@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * A job while it runs on this master, in short turns that never wait for the network or a flush.
@@ -332,13 +331,13 @@ final class JobRun {
             last = progress(state);
             recorder.record(last, letters.take());
             waitsFor = "";
-            log.atLevel(state == State.HALTED || !isReleased ? Level.WARN : Level.INFO)
-                    .log(
-                            "copy job ends name={} state={} copied={} problem={}",
-                            spec.name(),
-                            state,
-                            new Job(spec, last, "").status().copied(),
-                            last.problem());
+            String format = "copy job ends name={} state={} copied={} problem={}";
+            long copied = new Job(spec, last, "").status().copied();
+            if (state == State.HALTED || !isReleased) {
+                log.warn(format, spec.name(), state, copied, last.problem());
+            } else {
+                log.info(format, spec.name(), state, copied, last.problem());
+            }
         }
         return 0;
     }

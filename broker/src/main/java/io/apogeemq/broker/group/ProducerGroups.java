@@ -21,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * The connected producers by group.
@@ -128,17 +127,21 @@ public final class ProducerGroups {
             connectionClosed(client.connection());
             return;
         }
-        logOf(group)
-                .log(
-                        "producer joined group={} clientId={} peer={}",
-                        group,
-                        client.clientId(),
-                        client.connection().remoteAddress());
+        logChange(
+                group,
+                "producer joined group={} clientId={} peer={}",
+                group,
+                client.clientId(),
+                client.connection().remoteAddress());
     }
 
     /** Every client is in the inner group, so its lines say nothing, and a hand-over would bring thousands. */
-    private static LoggingEventBuilder logOf(String group) {
-        return group.equals(GroupName.CLIENT_INNER_PRODUCER) ? log.atDebug() : log.atInfo();
+    private static void logChange(String group, String format, Object... arguments) {
+        if (group.equals(GroupName.CLIENT_INNER_PRODUCER)) {
+            log.debug(format, arguments);
+        } else {
+            log.info(format, arguments);
+        }
     }
 
     private void connect(ClientIdentity client) {
@@ -205,13 +208,13 @@ public final class ProducerGroups {
                     if (gone != null) {
                         gone.release();
                         memberships.remove(connection, group);
-                        logOf(group)
-                                .log(
-                                        "producer removed group={} clientId={} peer={} reason={}",
-                                        group,
-                                        gone.clientId(),
-                                        connection.remoteAddress(),
-                                        reason);
+                        logChange(
+                                group,
+                                "producer removed group={} clientId={} peer={} reason={}",
+                                group,
+                                gone.clientId(),
+                                connection.remoteAddress(),
+                                reason);
                     }
                     return members.isEmpty() ? null : members;
                 });

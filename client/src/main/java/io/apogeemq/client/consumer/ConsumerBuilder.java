@@ -94,7 +94,7 @@ public abstract class ConsumerBuilder<B extends ConsumerBuilder<B, C>, C extends
 
     /** Adds metrics or spans; see {@link io.apogeemq.client.telemetry}. They include the time of interceptors. */
     public B telemetry(ConsumerTelemetry added) {
-        telemetry.add(requireNonNull(added, "added"));
+        telemetry.add(new GuardedConsumerTelemetry(requireNonNull(added, "added")));
         return self();
     }
 

@@ -11,7 +11,8 @@ import java.util.concurrent.CompletionStage;
  * Measures or traces consumers. It runs around each call of a listener, and hears what consumers without one do. See {@link
  * io.apogeemq.client.telemetry} for Micrometer and OpenTelemetry.
  *
- * <p>Threads: called on many at once. Its own methods must neither block nor throw.
+ * <p>Threads: called on many at once. Its own methods must not block. If one throws, the consumer goes on, and the first
+ * failure is logged.
  */
 public interface ConsumerTelemetry extends ConsumeInterceptor {
     /** A consumer has started. The registration is closed with it. */

@@ -696,9 +696,12 @@ public final class Producer implements AutoCloseable {
             return this;
         }
 
-        /** Adds metrics or spans; see {@link io.apogeemq.client.telemetry}. They see each message after all interceptors. */
+        /**
+         * Adds metrics or spans; see {@link io.apogeemq.client.telemetry}. They see each message after all interceptors. If they
+         * throw, the message is still sent, and the first failure is logged.
+         */
         public Builder telemetry(SendInterceptor added) {
-            telemetry.add(requireNonNull(added, "added"));
+            telemetry.add(new GuardedSendTelemetry(requireNonNull(added, "added")));
             return this;
         }
 

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Measures producers and consumers with Micrometer. Names and tags follow OpenTelemetry's conventions for messaging. Needs
- * {@code io.micrometer:micrometer-core}.
+ * {@code io.micrometer:micrometer-core} 1.12 or newer.
  *
  * <p>Threads: safe for any thread; one serves any number of producers and consumers.
  */

@@ -1,5 +1,8 @@
 package io.apogeemq.client.telemetry;
 
+import static java.util.Objects.requireNonNull;
+
+import io.apogeemq.client.connection.TelemetryFailures;
 import io.apogeemq.client.consumer.BatchListener;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.ConsumerTelemetry;
@@ -29,9 +32,10 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Traces producers and consumers with OpenTelemetry, by its conventions for messaging. The context travels in the properties
- * of the message, where OpenTelemetry's agent puts it for Apache's clients. Needs {@code io.opentelemetry:opentelemetry-api}.
+ * of the message, where OpenTelemetry's agent puts it for Apache's clients. Needs {@code io.opentelemetry:opentelemetry-api}
+ * 1.31 or newer.
  *
- * <p>Threads: immutable; one serves any number of producers and consumers.
+ * <p>Threads: safe for any thread; one serves any number of producers and consumers.
  */
 public final class OpenTelemetrySpans implements SendInterceptor, ConsumerTelemetry {
     private static final String MESSAGE_ID = "messaging.message.id";
@@ -40,12 +44,13 @@ public final class OpenTelemetrySpans implements SendInterceptor, ConsumerTeleme
             AttributeKey.stringArrayKey("messaging.rocketmq.message.keys");
     private static final PropertyGetter PROPERTIES = new PropertyGetter();
 
-    private final Tracer tracer;
-    private final TextMapPropagator propagator;
+    // It is first called for a message, where a failure is caught, and not while the application
+    // starts.
+    private final OpenTelemetry telemetry;
+    private final TelemetryFailures failures = new TelemetryFailures(OpenTelemetrySpans.class);
 
     private OpenTelemetrySpans(OpenTelemetry telemetry) {
-        this.tracer = telemetry.getTracer("io.apogeemq.client");
-        this.propagator = telemetry.getPropagators().getTextMapPropagator();
+        this.telemetry = requireNonNull(telemetry, "telemetry");
     }
 
     /** With OpenTelemetry's agent, pass {@code GlobalOpenTelemetry.get()}. */
@@ -55,7 +60,12 @@ public final class OpenTelemetrySpans implements SendInterceptor, ConsumerTeleme
 
     /** The context in which a message was sent: the parent for your own work on a message that you have polled. */
     public Context contextOf(MessageExt message) {
-        return propagator.extract(Context.root(), message.properties(), PROPERTIES);
+        try {
+            return senderOf(message);
+        } catch (Throwable failure) { // the application calls this while it handles a message
+            failures.report(failure);
+            return Context.root();
+        }
     }
 
     @Override
@@ -71,6 +81,7 @@ public final class OpenTelemetrySpans implements SendInterceptor, ConsumerTeleme
                     end(span, failure);
                 });
         MessageProperties.Builder properties = message.properties().toBuilder();
+        TextMapPropagator propagator = propagator();
         propagator.fields().forEach(properties::remove); // of a message that is sent on
         propagator.inject(
                 Context.current().with(span),
@@ -88,7 +99,7 @@ public final class OpenTelemetrySpans implements SendInterceptor, ConsumerTeleme
     @SuppressWarnings("try") // the scope is only opened and closed
     public ConsumeResult intercept(String group, List<MessageExt> messages, BatchListener next)
             throws Exception {
-        Context parent = messages.size() == 1 ? contextOf(messages.get(0)) : Context.root();
+        Context parent = messages.size() == 1 ? senderOf(messages.get(0)) : Context.root();
         Span span =
                 consuming("process", "process", SpanKind.CONSUMER, group, messages)
                         .setParent(parent)
@@ -124,6 +135,14 @@ public final class OpenTelemetrySpans implements SendInterceptor, ConsumerTeleme
         outcome.whenComplete((done, failure) -> end(span, failure));
     }
 
+    private Context senderOf(MessageExt message) {
+        return propagator().extract(Context.root(), message.properties(), PROPERTIES);
+    }
+
+    private TextMapPropagator propagator() {
+        return telemetry.getPropagators().getTextMapPropagator();
+    }
+
     private SpanBuilder consuming(
             String operation, String type, SpanKind kind, String group, List<MessageExt> messages) {
         MessageExt first = messages.get(0);
@@ -133,7 +152,7 @@ public final class OpenTelemetrySpans implements SendInterceptor, ConsumerTeleme
                         .filter(name -> messages.stream().allMatch(it -> it.topic().equals(name)));
         SpanBuilder span =
                 span(operation, type, kind, topic).setAttribute(Conventions.GROUP, group);
-        messages.forEach(it -> span.addLink(Span.fromContext(contextOf(it)).getSpanContext()));
+        messages.forEach(it -> span.addLink(Span.fromContext(senderOf(it)).getSpanContext()));
         if (messages.size() > 1) {
             return span.setAttribute("messaging.batch.message_count", messages.size());
         }
@@ -143,6 +162,7 @@ public final class OpenTelemetrySpans implements SendInterceptor, ConsumerTeleme
     }
 
     private SpanBuilder span(String operation, String type, SpanKind kind, Optional<String> topic) {
+        Tracer tracer = telemetry.getTracer("io.apogeemq.client");
         SpanBuilder span =
                 tracer.spanBuilder(topic.map(it -> operation + " " + it).orElse(operation));
         topic.ifPresent(it -> span.setAttribute(Conventions.DESTINATION, it));

@@ -21,7 +21,7 @@ public final class Retention {
         return TopicAttributes.RETENTION.in(topic.attributes());
     }
 
-    /** The value of the attribute for a duration that the attribute has returned. */
+    /** The value of the attribute for a duration that was read from it. */
     public static String text(Duration retention) {
         long seconds = retention.toSeconds();
         if (seconds % 86_400 == 0) {

@@ -3,6 +3,7 @@ package io.apogeemq.testkit;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -96,18 +97,51 @@ class ShadedJarsIT {
                 classPath.add(jar); // with lz4-java 1.8
             }
         }
-        classPath.addAll(List.of(CLIENT, KIT, "target/test-classes"));
-        Path output = folder.resolve("output");
 
-        Process application =
-                new ProcessBuilder(
+        String printed = run(folder, classPath, ShadedApplication.class.getName());
+
+        for (CompressionType type : CompressionType.values()) {
+            assertTrue(printed.contains(type + " arrived"), printed);
+        }
+        try (EventLoops unshaded = new EventLoops("io", 1, EventLoops.Transport.AUTO)) {
+            assertTrue(printed.contains("transport " + unshaded.transport()), printed);
+        }
+    }
+
+    @Test
+    void workWithTheOldestLibrariesThatTheManualNames(@TempDir Path folder) throws Exception {
+        String printed =
+                run(
+                        folder,
+                        List.of("target/oldest-of-applications/*"),
+                        "org.junit.platform.console.ConsoleLauncher",
+                        "--fail-if-no-tests",
+                        "--select-class=" + ApplicationLibrariesTest.class.getName());
+
+        assertTrue(printed.contains(" 1 tests successful"), printed);
+        // The broker survives a missing method, and only logs it.
+        assertFalse(printed.contains("NoSuchMethodError"), printed);
+    }
+
+    /** Runs a program with these libraries and the two jars, and returns what it has printed. */
+    private static String run(Path folder, List<String> libraries, String... program)
+            throws IOException, InterruptedException {
+        List<String> classPath = new ArrayList<>(libraries);
+        classPath.addAll(List.of(CLIENT, KIT, "target/test-classes"));
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-XX:TieredStopAtLevel=1",
                                 "-Djava.io.tmpdir=" + folder,
                                 "-Dio.netty.transport.noNative=true", // not meant for our copy
                                 "-cp",
-                                String.join(File.pathSeparator, classPath),
-                                ShadedApplication.class.getName())
+                                String.join(File.pathSeparator, classPath)));
+        command.addAll(List.of(program));
+        Path output = folder.resolve("output");
+
+        Process application =
+                new ProcessBuilder(command)
                         .redirectErrorStream(true)
                         .redirectOutput(output.toFile())
                         .start();
@@ -119,12 +153,7 @@ class ShadedJarsIT {
 
         String printed = Files.readString(output);
         assertEquals(0, application.exitValue(), printed);
-        for (CompressionType type : CompressionType.values()) {
-            assertTrue(printed.contains(type + " arrived"), printed);
-        }
-        try (EventLoops unshaded = new EventLoops("io", 1, EventLoops.Transport.AUTO)) {
-            assertTrue(printed.contains("transport " + unshaded.transport()), printed);
-        }
+        return printed;
     }
 
     private static List<String> entriesOutside(String jar, String allowed) throws IOException {
