@@ -367,6 +367,7 @@ class LightQueuesTest {
                         layout(),
                         sizes(),
                         config.delayLevels(),
+                        any -> true,
                         findings,
                         new ReadMeter())) {
             while (verifier.step()) {

@@ -3,10 +3,8 @@ package io.apogeemq.broker.access;
 import io.apogeemq.common.config.NearestName;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
-import java.io.ByteArrayInputStream;
+import io.apogeemq.common.io.TextInput;
 import java.io.IOException;
-import java.io.Reader;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,9 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.Anchor;
@@ -58,6 +56,8 @@ public final class YamlFile {
     static final long MAX_VALUES = Runtime.getRuntime().maxMemory() / 1024;
 
     private static final int CHARS_OF_VALUE = 32;
+    private static final Pattern INVALID = Pattern.compile(String.valueOf(TextInput.INVALID));
+    private static final String REPLACEMENT = Character.toString(0xFFFD);
     private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
 
     private final Path path;
@@ -142,13 +142,12 @@ public final class YamlFile {
                 : "indent with spaces, and quote a value that begins with * or another sign";
     }
 
+    /** The parser refuses invalid characters even in a comment, so they become U+FFFD, which no value may have. */
     private String decode(byte[] content) {
-        try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(content))) {
-            StringWriter text = new StringWriter();
-            reader.transferTo(text);
-            return text.toString();
+        try {
+            return INVALID.matcher(TextInput.decode(content)).replaceAll(REPLACEMENT);
         } catch (IOException e) {
-            throw problem(Optional.empty(), "the file is not in UTF-8: save it in that encoding");
+            throw problem(Optional.empty(), "the file can't be read: " + e);
         }
     }
 
@@ -174,6 +173,9 @@ public final class YamlFile {
             } else if (event instanceof AliasEvent alias) {
                 repeat(alias.getAlias());
             } else if (event instanceof ScalarEvent scalar) {
+                if (scalar.getValue().contains(REPLACEMENT)) {
+                    throw problem(reached, "this value " + TextInput.NOT_UTF_8);
+                }
                 long own = 1L + scalar.getValue().length() / CHARS_OF_VALUE;
                 size += own;
                 scalar.getAnchor().ifPresent(it -> sizes.put(it, own));

@@ -2,9 +2,9 @@ package io.apogeemq.broker.config;
 
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.common.config.Durations;
 import io.apogeemq.store.timer.TimerConfig;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -12,14 +12,15 @@ import java.util.concurrent.TimeUnit;
 /** Settings of delayed messages, with RocketMQ's names and defaults. */
 public final class DelayKeys {
     private static final int MOST_LEVELS = 1000;
-    private static final int MOST_DIGITS = 9;
+    private static final Duration LONGEST =
+            Duration.ofDays(999_999_999); // a due time must fit a long
 
     public static final ConfigKey MESSAGE_DELAY_LEVEL =
             ConfigKey.string("messageDelayLevel")
                     .defaultsTo("1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h")
                     .checkedBy(DelayKeys::problemWithLevels)
                     .means(
-                            "delay of each level, level 1 first, with units s, m, h or d; failed"
+                            "delay of each level, level 1 first, each with its unit; failed"
                                     + " messages are retried after level 3, 4 and so on")
                     .build();
 
@@ -60,41 +61,23 @@ public final class DelayKeys {
 
     /** The delay of each level. */
     public static List<Duration> levels(ConfigValues values) {
-        return parse(values.text(MESSAGE_DELAY_LEVEL));
+        return parse(values.text(MESSAGE_DELAY_LEVEL)).orElseThrow();
     }
 
-    private static List<Duration> parse(String text) {
-        List<Duration> levels = new ArrayList<>();
-        for (String level : text.strip().split("\\s+")) {
-            int unitAt = level.length() - 1;
-            if (unitAt < 1 || unitAt > MOST_DIGITS) {
-                throw new IllegalArgumentException(level);
-            }
-            long number = Long.parseLong(level.substring(0, unitAt));
-            levels.add(
-                    switch (level.charAt(unitAt)) {
-                        case 's' -> Duration.ofSeconds(number);
-                        case 'm' -> Duration.ofMinutes(number);
-                        case 'h' -> Duration.ofHours(number);
-                        case 'd' -> Duration.ofDays(number);
-                        default -> throw new IllegalArgumentException(level);
-                    });
-        }
-        return levels;
+    private static Optional<List<Duration>> parse(String text) {
+        List<String> words = List.of(text.strip().split("\\s+"));
+        List<Duration> levels =
+                words.stream()
+                        .flatMap(it -> Durations.parse(it).stream())
+                        .filter(it -> !it.isNegative() && it.compareTo(LONGEST) <= 0)
+                        .toList();
+        return Optional.of(levels)
+                .filter(it -> it.size() == words.size() && it.size() <= MOST_LEVELS);
     }
 
     private static Optional<String> problemWithLevels(String text) {
-        try {
-            List<Duration> levels = parse(text);
-            boolean isGood =
-                    levels.size() <= MOST_LEVELS
-                            && levels.stream().noneMatch(delay -> delay.isNegative());
-            if (isGood) {
-                return Optional.empty();
-            }
-        } catch (IllegalArgumentException e) {
-            // reported below
-        }
-        return Optional.of("delays like '1s 5m 2h 1d', separated by blanks");
+        return parse(text).isPresent()
+                ? Optional.empty()
+                : Optional.of("delays like '1s 5m 2h 1d', separated by blanks");
     }
 }

@@ -2,6 +2,7 @@ package io.apogeemq.broker.config;
 
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.store.verify.ScrubConfig;
 import java.util.concurrent.TimeUnit;
 
@@ -46,6 +47,7 @@ public final class ScrubKeys {
         return new ScrubConfig(
                 values.bool(STORE_SCRUB_ENABLE),
                 values.bytes(STORE_SCRUB_BYTES_PER_SECOND),
-                values.duration(STORE_SCRUB_INTERVAL));
+                values.duration(STORE_SCRUB_INTERVAL),
+                WireJson::isWhole);
     }
 }

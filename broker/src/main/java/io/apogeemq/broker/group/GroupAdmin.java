@@ -228,11 +228,13 @@ final class GroupAdmin {
                 .forEach(
                         (key, value) -> {
                             if (key.startsWith("+")) {
-                                attributes.put(key.substring(1), value);
+                                attributes.put(
+                                        key.substring(1),
+                                        GroupAttributes.SCHEMA.stored(key.substring(1), value));
                             } else if (key.startsWith("-")) {
                                 attributes.remove(key.substring(1));
                             } else {
-                                attributes.put(key, value);
+                                attributes.put(key, GroupAttributes.SCHEMA.stored(key, value));
                             }
                         });
         return wanted.toBuilder().attributes(attributes).build();

@@ -8,6 +8,7 @@ import io.apogeemq.broker.counters.Rates;
 import io.apogeemq.broker.delay.TimerStats;
 import io.apogeemq.broker.delay.Timers;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.config.ByteSize;
 import io.apogeemq.common.config.ProductRelease;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.admin.StatusKeys;
@@ -42,8 +43,6 @@ import java.util.stream.Collectors;
  */
 final class RuntimeTable {
     private static final String VERSION_NAME = "V5_4_0"; // matches our protocol version
-    private static final long KIB = 1024;
-    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
 
     private final MessageStore store;
     private final BrokerStats stats;
@@ -129,7 +128,7 @@ final class RuntimeTable {
         }
         put(rows, "dispatchBehindBytes", now.dispatchLagBytes());
         put(rows, "dispatchMaxBuffer", 0);
-        rows.put("remainHowManyDataToFlush", size(now.flushLagBytes()));
+        rows.put("remainHowManyDataToFlush", ByteSize.rounded(now.flushLagBytes()));
         // What RocketMQ reports without a pool of write buffers.
         put(rows, "remainTransientStoreBufferNumbs", Integer.MAX_VALUE);
         put(rows, "putMessageFailedTimes", now.refusedAppends());
@@ -212,9 +211,9 @@ final class RuntimeTable {
         rows.put(
                 StatusKeys.COMMIT_LOG_DIR_CAPACITY,
                 "Total : "
-                        + size(logDisk.totalBytes())
+                        + ByteSize.rounded(logDisk.totalBytes())
                         + ", Free : "
-                        + size(logDisk.usableBytes())
+                        + ByteSize.rounded(logDisk.usableBytes())
                         + ".");
     }
 
@@ -249,18 +248,5 @@ final class RuntimeTable {
 
     private static void put(SortedMap<String, String> rows, String name, long value) {
         rows.put(name, String.valueOf(value));
-    }
-
-    private static String size(long bytes) {
-        if (bytes < KIB) {
-            return bytes + " B";
-        }
-        double amount = bytes;
-        int unit = 0;
-        while (amount >= KIB && unit < UNITS.length - 1) {
-            amount /= KIB;
-            unit++;
-        }
-        return String.format(Locale.ROOT, "%.1f %s", amount, UNITS[unit]);
     }
 }

@@ -66,7 +66,7 @@ final class AttributeChanges {
             if (problem.isPresent()) {
                 throw refused(key, problem.get());
             }
-            attributes.put(key, value);
+            attributes.put(key, TopicAttributes.SCHEMA.stored(key, value));
         } else if (isNew) {
             throw refused(key, "cannot be removed from a topic that is being created");
         } else {

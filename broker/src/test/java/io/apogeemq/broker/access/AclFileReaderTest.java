@@ -155,6 +155,23 @@ class AclFileReaderTest {
                 AclFileReader.read(PATH, content, ROOM_BYTES, warnings::add).orElseThrow());
     }
 
+    @Test
+    void takesAnotherEncodingOnlyInComments() {
+        Charset gbk = Charset.forName("GBK");
+        byte[] comment = ("# 账户\n" + SAMPLE).getBytes(gbk);
+        byte[] value = SAMPLE.replace("hush: hush", "hush账户").getBytes(gbk);
+
+        assertEquals(
+                read(SAMPLE),
+                AclFileReader.read(PATH, comment, ROOM_BYTES, warnings::add).orElseThrow());
+        MqException e =
+                assertThrows(
+                        MqException.class,
+                        () -> AclFileReader.read(PATH, value, ROOM_BYTES, warnings::add));
+        assertEquals(
+                "acl.yml:19: this value is not UTF-8 text; save the file as UTF-8", e.getMessage());
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',

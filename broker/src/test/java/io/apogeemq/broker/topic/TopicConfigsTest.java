@@ -124,11 +124,11 @@ class TopicConfigsTest {
         RefusingFiles files =
                 new RefusingFiles() {
                     @Override
-                    public StoreFile open(Path path) throws IOException {
+                    public StoreFile openToRead(Path path) throws IOException {
                         if (path.equals(file)) {
                             throw new AccessDeniedException(path.toString());
                         }
-                        return super.open(path);
+                        return super.openToRead(path);
                     }
                 };
         journals = new JournalFixture(directory, files);

@@ -2,6 +2,7 @@ package io.apogeemq.common.access;
 
 import io.apogeemq.common.config.ConfigException;
 import io.apogeemq.common.config.ConfigFile;
+import io.apogeemq.common.io.TextInput;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -67,6 +68,9 @@ final class CredentialsFile {
 
     private void take(String key, ConfigFile.Entry entry) {
         String value = value(entry, key);
+        if (!TextInput.isValid(value)) { // between quotes, a # begins no comment
+            throw mistake(entry, "the " + key + " " + TextInput.NOT_UTF_8);
+        }
         String earlier = values.put(key, value);
         if (earlier != null && !earlier.equals(value)) {
             throw mistake(entry, key + " is set a second time; keep one");

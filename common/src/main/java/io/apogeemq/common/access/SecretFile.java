@@ -1,12 +1,8 @@
 package io.apogeemq.common.access;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.apogeemq.common.io.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -35,18 +31,13 @@ public final class SecretFile {
     public static List<Secret> read(InputStream in, String name) {
         try {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
-            boolean isUtf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe; // its byte order mark
-            String text =
-                    (isUtf16 ? UTF_16 : UTF_8)
-                            .newDecoder()
-                            .decode(ByteBuffer.wrap(bytes))
-                            .toString();
+            String text = TextInput.decode(bytes);
+            if (bytes.length <= MAX_BYTES && !TextInput.isValid(text)) {
+                throw Words.invalid(
+                        name + ": line " + TextInput.invalidLine(text) + " " + TextInput.NOT_UTF_8);
+            }
             List<String> lines =
-                    text.replaceFirst("^\\x{feff}", "")
-                            .lines()
-                            .map(String::strip)
-                            .filter(it -> !it.isEmpty())
-                            .toList();
+                    text.lines().map(String::strip).filter(it -> !it.isEmpty()).toList();
             if (bytes.length > MAX_BYTES
                     || lines.stream()
                             .anyMatch(
@@ -60,8 +51,6 @@ public final class SecretFile {
                                 + " visible characters");
             }
             return lines.stream().map(Secret::of).toList();
-        } catch (CharacterCodingException e) {
-            throw Words.invalid(name + " must be text in UTF-8");
         } catch (IOException e) {
             throw Words.invalid(name + " can't be read: " + e);
         }

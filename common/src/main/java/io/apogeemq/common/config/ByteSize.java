@@ -48,6 +48,16 @@ public final class ByteSize {
                 : number + UNITS.substring(unit - 1, unit).toUpperCase(Locale.ROOT) + "iB";
     }
 
+    /** For reading, and as RocketMQ's tools parse it: {@code 512 B}, {@code 1.5 MiB}. */
+    public static String rounded(long bytes) {
+        if (bytes < 1024) {
+            return bytes + " B";
+        }
+        int power = (63 - Long.numberOfLeadingZeros(bytes)) / 10;
+        double scaled = (double) bytes / (1L << (10 * power));
+        return String.format(Locale.ROOT, "%.1f %ciB", scaled, "KMGTPE".charAt(power - 1));
+    }
+
     private static int shiftOf(String unit) {
         if (unit.isEmpty() || unit.equals("b")) {
             return 0;

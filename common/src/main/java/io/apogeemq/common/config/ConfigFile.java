@@ -1,19 +1,21 @@
 package io.apogeemq.common.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.common.io.OperatorFile;
+import io.apogeemq.common.io.TextInput;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A config file in the format of Java properties. Knows the line of each setting, and can change
@@ -26,7 +28,7 @@ import java.util.function.Predicate;
  *             four hexadecimal digits after a u
  * </pre>
  *
- * UTF-16 with a byte order mark, UTF-8, else Latin-1. If a key is repeated, the last value counts.
+ * {@link TextInput} has the encodings; a comment may be in any other. If a key is repeated, the last value counts.
  *
  * <p>Threads: immutable. Errors: {@link ConfigException} if the file cannot be read.
  */
@@ -35,44 +37,45 @@ public final class ConfigFile {
     /** One setting, on lines {@code line} to {@code lastLine}, counted from 1. */
     public record Entry(String key, String value, int line, int lastLine) {}
 
-    /** Some editors put this in front of UTF-8 text. */
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
+    /** A line, and its bytes as Latin-1, by which a comment in another encoding survives a change. */
+    private record Line(String text, String saved) {
+        Line(String text) {
+            this(text, new String(text.getBytes(UTF_8), ISO_8859_1));
+        }
+    }
+
+    private static final Pattern LETTER = Pattern.compile("[A-Za-z]");
 
     private final String name;
-    private final Charset charset;
+    private final List<Line> content;
     private final List<String> lines;
     private final List<Entry> entries;
 
-    private ConfigFile(String name, Charset charset, List<String> lines) {
-        this.name = name;
-        this.charset = charset;
-        this.lines = List.copyOf(lines);
-        this.entries = PropertiesText.entries(this.lines);
+    private ConfigFile(String name, List<Line> content) {
+        this.name = requireNonNull(name, "name");
+        this.content = List.copyOf(content);
+        this.lines = content.stream().map(Line::text).toList();
+        this.entries = PropertiesText.entries(lines);
     }
 
     /** Parses text; messages refer to it as {@code name}. */
     public static ConfigFile parse(String name, String text) {
-        return parse(name, StandardCharsets.UTF_8, text);
-    }
-
-    private static ConfigFile parse(String name, Charset charset, String text) {
-        String content = text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
-        return new ConfigFile(requireNonNull(name, "name"), charset, content.lines().toList());
+        return new ConfigFile(name, TextInput.withoutMark(text).lines().map(Line::new).toList());
     }
 
     /**
-     * @throws ConfigException if the file is missing or cannot be read
+     * @throws ConfigException if the file is missing, cannot be read, or has a setting that is not UTF-8
      */
     public static ConfigFile read(Path path) {
         try {
             byte[] bytes = Files.readAllBytes(path);
-            Charset charset = charsetOf(bytes);
-            String text = new String(bytes, charset);
+            String text = TextInput.decode(bytes);
             if (text.indexOf(0) >= 0) {
                 throw new ConfigException(
                         "config file '" + path + "' is not text; save it as UTF-8");
             }
-            return parse(path.toString(), charset, text);
+            ConfigFile file = parse(path.toString(), text);
+            return TextInput.isValid(text) ? file : file.withForeignComments(bytes);
         } catch (NoSuchFileException e) {
             throw new ConfigException("config file '" + path + "': not found");
         } catch (IOException e) {
@@ -80,18 +83,23 @@ public final class ConfigFile {
         }
     }
 
-    /** Latin-1 preserves every byte, so comments in another encoding survive a change. */
-    private static Charset charsetOf(byte[] bytes) {
-        char first = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-        if (first == 0xFEFF || first == 0xFFFE) {
-            return StandardCharsets.UTF_16;
+    private ConfigFile withForeignComments(byte[] bytes) {
+        for (Entry entry : typedEntries()) {
+            // A key without a letter begins a comment of another syntax, such as // or ;.
+            if (LETTER.matcher(entry.key()).find()
+                    && !TextInput.isValid(entry.key() + "=" + entry.value())) {
+                throw new ConfigException(
+                        "config file '%s', line %s: the setting %s"
+                                .formatted(name, entry.line(), TextInput.NOT_UTF_8));
+            }
         }
-        try {
-            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
-            return StandardCharsets.UTF_8;
-        } catch (CharacterCodingException e) {
-            return StandardCharsets.ISO_8859_1;
+        String saved = new String(bytes, ISO_8859_1);
+        if (saved.indexOf(0) >= 0) {
+            return this; // UTF-16, which is written back as UTF-8
         }
+        Iterator<String> savedLines = saved.lines().iterator();
+        return new ConfigFile(
+                name, lines.stream().map(it -> new Line(it, savedLines.next())).toList());
     }
 
     public String name() {
@@ -117,35 +125,36 @@ public final class ConfigFile {
      * lines are preserved.
      */
     public ConfigFile with(String key, String value) {
-        boolean isUtf8 = charset.equals(StandardCharsets.UTF_8);
-        String line = PropertiesText.line(key, value, isUtf8 ? Character.MAX_VALUE : 0xFF);
-        List<String> changed = new ArrayList<>(lines);
+        // Beside comments in another encoding, only ASCII means the same to every editor.
+        char highest = TextInput.isValid(text()) ? Character.MAX_VALUE : 0x7F;
+        var line = new Line(PropertiesText.line(key, value, highest));
+        List<Line> changed = new ArrayList<>(content);
         Entry last = null;
         for (TypedLine typed : typedLines()) {
             last = !typed.isProse() && typed.entry().key().equals(key) ? typed.entry() : last;
         }
         if (last == null) {
             if (!lines.isEmpty() && lines.get(lines.size() - 1).contains("\\")) {
-                changed.add(""); // else the line would go on with the value before it
+                changed.add(new Line("")); // else the line would go on with the value before it
             }
             changed.add(line);
         } else {
             changed.subList(last.line() - 1, last.lastLine()).clear();
             changed.add(last.line() - 1, line);
         }
-        return new ConfigFile(name, charset, changed);
+        return new ConfigFile(name, changed);
     }
 
     /** Returns the file without the lines of some keys. */
     ConfigFile without(Predicate<String> isKey) {
-        List<String> left = new ArrayList<>(lines);
+        List<Line> left = new ArrayList<>(content);
         List<Entry> typed = typedEntries();
         for (int i = typed.size() - 1; i >= 0; i--) {
             if (isKey.test(typed.get(i).key())) {
                 left.subList(typed.get(i).line() - 1, typed.get(i).lastLine()).clear();
             }
         }
-        return new ConfigFile(name, charset, left);
+        return new ConfigFile(name, left);
     }
 
     /** The text of the file. */
@@ -155,6 +164,7 @@ public final class ConfigFile {
 
     /** Replaces the file durably; keeps the previous version as {@code .bak}. */
     public void write(Path path) throws IOException {
-        new OperatorFile(path).replace(text().getBytes(charset));
+        String saved = content.stream().map(it -> it.saved() + "\n").collect(Collectors.joining());
+        new OperatorFile(path).replace(saved.getBytes(ISO_8859_1));
     }
 }

@@ -190,6 +190,11 @@ public final class ConfigKey {
                     case PATH -> ConfigText.path(text).isPresent();
                     case ADDRESSES -> ConfigText.addresses(text).isPresent();
                 };
+        if (type == ConfigType.DURATION
+                && Durations.isTooLong(ConfigText.withUnit(text, plainUnit))) {
+            return Optional.of(
+                    "the duration is too long to count in milliseconds; write a shorter one");
+        }
         Optional<String> unmet = isGood ? check.apply(text) : Optional.of(expected());
         return unmet.map(expected -> "expected " + expected);
     }
@@ -208,12 +213,19 @@ public final class ConfigKey {
         };
     }
 
-    /** The text in the form that tools compare: products worked out, words in their usual case. */
+    /** The text in the form that tools compare: products and sums worked out, words in their usual case. */
     String evaluated(String text) {
         return switch (type) {
             case INT, LONG, BYTES, DURATION -> {
                 OptionalLong product = ConfigText.product(text);
-                yield product.isPresent() ? Long.toString(product.getAsLong()) : text;
+                if (product.isPresent()) {
+                    yield Long.toString(product.getAsLong());
+                }
+                // Servers of 0.9.0 read this from the files and tables that we save, and know no
+                // sums.
+                yield type == ConfigType.DURATION && text.matches("\\+.*|.*\\p{L}\\p{Nd}.*")
+                        ? ConfigText.duration(text, plainUnit).map(Durations::exact).orElse(text)
+                        : text;
             }
             case BOOL -> ConfigText.bool(text).map(String::valueOf).orElse(text);
             case ENUM -> choices.stream().filter(text::equalsIgnoreCase).findFirst().orElse(text);

@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Parses values; each method returns empty if the text is not valid. */
 final class ConfigText {
-    private static final Duration MAX_DURATION = Duration.ofMillis(Long.MAX_VALUE);
 
     private ConfigText() {}
 
@@ -45,35 +44,16 @@ final class ConfigText {
         return text.equalsIgnoreCase("false") ? Optional.of(false) : Optional.empty();
     }
 
-    /** {@code 500ms}, {@code 30s}, {@code 5m}, {@code 2h}, {@code 3d}, or a number of the plain unit. */
+    /** What {@link Durations} reads, also in capitals, or a number of the plain unit. */
     static Optional<Duration> duration(String text, TimeUnit plainUnit) {
-        int digits = text.startsWith("-") ? 1 : 0;
-        while (digits < text.length() && Character.isDigit(text.charAt(digits))) {
-            digits++;
-        }
-        OptionalLong number = wholeNumber(text.substring(0, digits));
-        Optional<TimeUnit> unit = timeUnit(text.substring(digits).trim(), plainUnit);
-        if (number.isEmpty() || unit.isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            Duration duration = Duration.of(number.getAsLong(), unit.get().toChronoUnit());
-            return duration.compareTo(MAX_DURATION) > 0 ? Optional.empty() : Optional.of(duration);
-        } catch (ArithmeticException e) {
-            return Optional.empty();
-        }
+        return Durations.parse(withUnit(text, plainUnit));
     }
 
-    private static Optional<TimeUnit> timeUnit(String text, TimeUnit plainUnit) {
-        return switch (text.toLowerCase(Locale.ROOT)) {
-            case "" -> Optional.of(plainUnit);
-            case "ms" -> Optional.of(TimeUnit.MILLISECONDS);
-            case "s" -> Optional.of(TimeUnit.SECONDS);
-            case "m", "min" -> Optional.of(TimeUnit.MINUTES);
-            case "h" -> Optional.of(TimeUnit.HOURS);
-            case "d" -> Optional.of(TimeUnit.DAYS);
-            default -> Optional.empty();
-        };
+    static String withUnit(String text, TimeUnit plainUnit) {
+        String lower = text.trim().toLowerCase(Locale.ROOT);
+        return lower.matches("-?\\p{Nd}+")
+                ? lower + Durations.exact(plainUnit.toChronoUnit().getDuration()).substring(1)
+                : lower;
     }
 
     static Optional<Path> path(String text) {

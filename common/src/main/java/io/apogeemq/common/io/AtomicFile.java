@@ -137,9 +137,6 @@ public final class AtomicFile {
                         null,
                         "this process may not read it; change its owner or permissions");
             }
-            if (ReadOnlyMount.isCause(e)) {
-                throw e;
-            }
             log.warn("file can't be read file={} problem={}", path, e.toString());
             return new Version(path, Optional.empty(), false);
         }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
  */
 public final class ReadOnlyMount {
 
-    /** The C library's text. Java has no exception for it. */
+    /** The C library's text. Java has no exception for it, so it only adds advice, and decides nothing. */
     private static final String ERROR = "Read-only file system";
 
     private static final String REMEDY =
@@ -42,7 +42,7 @@ public final class ReadOnlyMount {
         return text.contains(ERROR) ? text + REMEDY : text + ": " + ERROR + REMEDY;
     }
 
-    static boolean isCause(Throwable failure) {
+    private static boolean isCause(Throwable failure) {
         return failure != null
                 && (String.valueOf(failure.getMessage()).contains(ERROR)
                         || isCause(failure.getCause()));

@@ -1,5 +1,6 @@
 package io.apogeemq.common.topic;
 
+import io.apogeemq.common.config.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -18,9 +19,11 @@ import java.util.stream.Collectors;
 public record Attribute<T>(
         String name, Values<T> values, String usual, boolean isFixed, String meaning) {
 
+    /** The only form that tables hold. A broker of 0.9.0 would take any other for no value, and delete messages early. */
+    private static final Pattern STORED_DURATION = Pattern.compile("[0-9]{1,9}[smhd]");
+
     /** The valid values: in words, and as a parser that returns nothing for all others. */
     public record Values<T>(String expected, Function<String, Optional<T>> parser) {
-        private static final Pattern DURATION = Pattern.compile("[0-9]{1,9}[smhd]");
 
         /** The choices, each as it prints. */
         public static <T> Values<T> oneOf(List<T> choices) {
@@ -38,14 +41,14 @@ public record Attribute<T>(
             return new Values<>(
                     "a duration from 1s to " + maxDays + "d, such as 30s, 10m or 2h",
                     text ->
-                            parseDuration(text)
+                            Durations.parse(text)
+                                    .filter(it -> it.toSeconds() > 0)
+                                    .filter(it -> it.compareTo(Duration.ofDays(maxDays)) <= 0)
                                     .filter(
                                             it ->
-                                                    !it.isZero()
-                                                            && it.compareTo(
-                                                                            Duration.ofDays(
-                                                                                    maxDays))
-                                                                    <= 0));
+                                                    STORED_DURATION
+                                                            .matcher(Durations.exact(it))
+                                                            .matches()));
         }
 
         /** Also takes these lower-case values in capitals. */
@@ -59,12 +62,6 @@ public record Attribute<T>(
             } catch (NumberFormatException e) {
                 return Optional.empty();
             }
-        }
-
-        private static Optional<Duration> parseDuration(String text) {
-            return DURATION.matcher(text).matches()
-                    ? Optional.of(Duration.parse((text.endsWith("d") ? "P" : "PT") + text))
-                    : Optional.empty();
         }
     }
 
@@ -81,7 +78,15 @@ public record Attribute<T>(
     /** Empty if it is not set, or has an invalid value, as from an edited file. */
     public Optional<T> in(Map<String, String> attributes) {
         String text = attributes.get(name);
-        return text == null ? Optional.empty() : parse(text);
+        return text == null || !stored(text).equals(text) ? Optional.empty() : parse(text);
+    }
+
+    /** A value as tables hold it: {@code 1h30m} becomes {@code 90m}. Any other text stays as it is. */
+    public String stored(String text) {
+        return parse(text).orElse(null) instanceof Duration time
+                        && !STORED_DURATION.matcher(text).matches()
+                ? Durations.exact(time)
+                : text;
     }
 
     /** Whether the second attributes give it another value than the first. */

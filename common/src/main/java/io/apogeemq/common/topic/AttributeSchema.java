@@ -32,6 +32,11 @@ public record AttributeSchema(List<Attribute<?>> all) {
         return find(name).flatMap(it -> it.problem(value));
     }
 
+    /** See {@link Attribute#stored}. */
+    public String stored(String name, String value) {
+        return find(name).map(it -> it.stored(value)).orElse(value);
+    }
+
     private List<String> names() {
         return all.stream().map(Attribute::name).toList();
     }

@@ -1,6 +1,8 @@
 package io.apogeemq.common.topic;
 
+import io.apogeemq.common.config.Durations;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** How long a topic keeps its messages, if not for the broker's {@code fileReservedTime}. */
@@ -21,13 +23,9 @@ public final class Retention {
         return TopicAttributes.RETENTION.in(topic.attributes());
     }
 
-    /** The value of the attribute for a duration that was read from it. */
+    /** The value of the attribute for a duration, in whole seconds. */
     public static String text(Duration retention) {
-        long seconds = retention.toSeconds();
-        if (seconds % 86_400 == 0) {
-            return retention.toDays() + "d";
-        }
-        return seconds % 60 == 0 ? retention.toMinutes() + "m" : seconds + "s";
+        return Durations.exact(retention.truncatedTo(ChronoUnit.SECONDS));
     }
 
     /** Whether the topic keeps messages for longer than the log does, which needs an archive. */

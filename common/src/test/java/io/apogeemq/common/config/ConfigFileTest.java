@@ -1,9 +1,12 @@
 package io.apogeemq.common.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.Charset;
@@ -155,6 +158,35 @@ class ConfigFileTest {
                 text.replace("10911", "20911") + "brokerName=\\u7AEF\n",
                 new String(Files.readAllBytes(path), gbk));
         assertEquals("\u7aef", ConfigFile.read(path).entries().get(1).value());
+    }
+
+    @Test
+    void readsUtf8ValuesBesideCommentsInAnotherEncoding() throws IOException {
+        var content = new ByteArrayOutputStream();
+        content.writeBytes("# 端口\r\n<!-- 端口 -->\r\na=1 # 端口\r\n".getBytes(Charset.forName("GBK")));
+        content.writeBytes("b=端口\r\n".getBytes(UTF_8));
+        Path path = Files.write(directory.resolve("mixed.conf"), content.toByteArray());
+
+        assertEquals(
+                List.of("1", "端口"),
+                ConfigFile.read(path).typedEntries().stream()
+                        .map(ConfigFile.Entry::value)
+                        .toList());
+    }
+
+    @Test
+    void refusesAValueThatIsNotUtf8WithoutQuotingIt() throws IOException {
+        Path path =
+                Files.writeString(
+                        directory.resolve("a.conf"), "a=1\nsecretKey=sesamé\n", ISO_8859_1);
+
+        ConfigException e = assertThrows(ConfigException.class, () -> ConfigFile.read(path));
+
+        assertEquals(
+                "config file '"
+                        + path
+                        + "', line 2: the setting is not UTF-8 text; save the file as UTF-8",
+                e.getMessage());
     }
 
     @Test

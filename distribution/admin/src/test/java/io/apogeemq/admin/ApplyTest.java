@@ -77,6 +77,12 @@ class ApplyTest {
         cluster.assertPrints("queues: 2 -> 3", apply("topics: {no: {queues: 3}}"));
         assertEquals(List.of(3, 3), queues("no"));
         assertEquals(Map.of("retention", "2h"), copies(admin, "no").get(0).attributes());
+
+        String sum = apply("topics: {no: {retention: 2h30m}}");
+        cluster.assertPrints("retention: 2h -> 150m", sum);
+        cluster.assertPrints("nothing to change", sum);
+        cluster.done("updateTopic -c DefaultCluster -t no -a +retention=3h30m");
+        assertEquals(Map.of("retention", "210m"), copies(admin, "no").get(0).attributes());
     }
 
     @Test

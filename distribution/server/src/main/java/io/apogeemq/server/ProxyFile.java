@@ -5,6 +5,7 @@ import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigProblem;
 import io.apogeemq.common.config.ConfigValues;
+import io.apogeemq.common.io.TextInput;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.AccessKeys;
 import io.apogeemq.remoting.json.JsonObject;
@@ -233,7 +234,7 @@ final class ProxyFile {
 
     private static String text(Path file, Start start) {
         try (InputStream in = Files.newInputStream(file)) {
-            String all = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
+            String all = TextInput.decode(in.readNBytes(MAX_BYTES));
             return COMMENT_LINE.matcher(all).replaceAll("");
         } catch (IOException e) {
             start.warnings()

@@ -36,6 +36,7 @@ final class JsonTreeReader {
     private final Map<String, String> sharedNames = new HashMap<>();
     private final List<String> path; // of the streamed table; empty: none
     private final WireJson.Rows rows;
+    private final boolean keepsValues;
     private int pathDepth; // number of path names matched so far
     private long valuesLeft;
     private long treeBytesLeft;
@@ -46,8 +47,10 @@ final class JsonTreeReader {
             long maxValues,
             long maxTreeBytes,
             List<String> path,
-            WireJson.Rows rows) {
+            WireJson.Rows rows,
+            boolean keepsValues) {
         this.in = in;
+        this.keepsValues = keepsValues;
         this.valuesLeft = maxValues;
         this.treeBytesLeft = maxTreeBytes;
         this.path = path;
@@ -61,18 +64,29 @@ final class JsonTreeReader {
 
     /** Parses a body sent by a peer, passing the rows of one table to a callback. */
     static Object read(byte[] utf8, List<String> path, WireJson.Rows rows) {
-        return read(utf8, WireJson.MAX_VALUES, MAX_TREE_BYTES, path, rows);
+        return read(utf8, WireJson.MAX_VALUES, MAX_TREE_BYTES, path, rows, true);
     }
 
     /** Parses a file of this process, whatever its size. */
     static Object readFile(byte[] utf8) {
-        return read(utf8, Long.MAX_VALUE, Long.MAX_VALUE, List.of(), (key, value) -> {});
+        return read(utf8, Long.MAX_VALUE, Long.MAX_VALUE, List.of(), (key, value) -> {}, true);
+    }
+
+    /** Fails where {@link #readFile} would, but keeps nothing. */
+    static void skipFile(byte[] utf8) {
+        read(utf8, Long.MAX_VALUE, Long.MAX_VALUE, List.of(), (key, value) -> {}, false);
     }
 
     private static Object read(
-            byte[] utf8, long maxValues, long maxTreeBytes, List<String> path, WireJson.Rows rows) {
+            byte[] utf8,
+            long maxValues,
+            long maxTreeBytes,
+            List<String> path,
+            WireJson.Rows rows,
+            boolean keepsValues) {
         try (JSONReader lexer = JSONReader.of(utf8)) {
-            return new JsonTreeReader(lexer, maxValues, maxTreeBytes, path, rows).read();
+            return new JsonTreeReader(lexer, maxValues, maxTreeBytes, path, rows, keepsValues)
+                    .read();
         } catch (MqException e) {
             throw e;
         } catch (RuntimeException e) {
@@ -138,8 +152,11 @@ final class JsonTreeReader {
         while (!in.nextIfObjectEnd()) {
             take(ENTRY_BYTES);
             Object key = key(depth + 1);
-            keysAndValues.add(key);
-            keysAndValues.add(isOnPath(key, depth) ? valueOnPath(depth + 1) : value(depth + 1));
+            Object value = isOnPath(key, depth) ? valueOnPath(depth + 1) : value(depth + 1);
+            if (keepsValues) {
+                keysAndValues.add(key);
+                keysAndValues.add(value);
+            }
         }
         boolean isReference = keysAndValues.size() == 2 && "$ref".equals(keysAndValues.get(0));
         return isReference ? null : new JsonObject(keysAndValues.toArray());
@@ -201,7 +218,10 @@ final class JsonTreeReader {
         in.nextIfArrayStart();
         while (!in.nextIfArrayEnd()) {
             take(ENTRY_BYTES);
-            values.add(value(depth + 1));
+            Object value = value(depth + 1);
+            if (keepsValues) {
+                values.add(value);
+            }
         }
         return new JsonArray(values);
     }

@@ -1,5 +1,8 @@
 package io.apogeemq.remoting.json;
 
+import com.alibaba.fastjson2.JSON;
+import com.alibaba.fastjson2.JSONReader;
+import com.alibaba.fastjson2.JSONWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -62,6 +65,16 @@ public final class WireJson {
         return new JsonValue("JSON file", JsonTreeReader.readFile(utf8)).asObject();
     }
 
+    /** Whether a file is one complete value. No tree is built, so a running broker can check its largest table. */
+    public static boolean isWhole(byte[] utf8) {
+        try {
+            JsonTreeReader.skipFile(utf8);
+            return true;
+        } catch (WireJsonException e) {
+            return false;
+        }
+    }
+
     /** Parses a body that is an array. */
     public static JsonArray array(byte[] utf8) {
         return parse(utf8).asArray();
@@ -84,6 +97,16 @@ public final class WireJson {
     /** Like {@link #bytes}, as a string. */
     public static String text(JsonBody body) {
         return text(body, JsonOut.IntegerKeys.QUOTED);
+    }
+
+    /** Like {@link #text}, with one value on each line. */
+    public static String indented(JsonBody body) {
+        return JSON.toJSONString(
+                JSON.parse(text(body), JSONReader.Feature.DisableReferenceDetect),
+                JSONWriter.Feature.PrettyFormat,
+                JSONWriter.Feature.WriteNulls,
+                JSONWriter.Feature.EscapeNoneAscii,
+                JSONWriter.Feature.LargeObject);
     }
 
     private static String text(JsonBody body, JsonOut.IntegerKeys keys) {

@@ -54,7 +54,7 @@ public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
     }
 
     /** A store in memory with this one entry. */
-    public KeyStore asStore(String alias, char[] password)
+    private KeyStore asStore(String alias, char[] password)
             throws GeneralSecurityException, IOException {
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);

@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.MessageQueueJson;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -137,5 +139,32 @@ class WireJsonTest {
 
     private static String ascii(byte[] bytes) {
         return new String(bytes, StandardCharsets.US_ASCII);
+    }
+
+    @Test
+    void aFileIsWholeOnlyWithItsLastCharacter() {
+        byte[] file =
+                "{\"a\":{0:1,{\"q\":2}:[null,true,-1.5,\"x\\\"}\"]}}"
+                        .getBytes(StandardCharsets.UTF_8);
+
+        assertTrue(WireJson.isWhole(file));
+        for (int length = 0; length < file.length; length++) {
+            assertFalse(WireJson.isWhole(Arrays.copyOf(file, length)), "length " + length);
+        }
+        assertFalse(WireJson.isWhole(new byte[100]));
+    }
+
+    @Test
+    void indentingKeepsNumbersEscapesAndReservedNames() {
+        JsonBody body =
+                out -> {
+                    out.beginObject().member("z", Long.MIN_VALUE).member("a", Long.MAX_VALUE);
+                    out.member("text", "\u001b[2J\u009b").member("@type", "java.lang.Thread");
+                    out.name("schema").beginObject().member("$ref", "#/a").endObject().endObject();
+                };
+
+        assertEquals(
+                WireJson.text(body).toLowerCase(Locale.ROOT),
+                WireJson.indented(body).replaceAll("[\\t\\n]", "").toLowerCase(Locale.ROOT));
     }
 }

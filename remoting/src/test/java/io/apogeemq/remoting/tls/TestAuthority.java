@@ -1,10 +1,7 @@
 package io.apogeemq.remoting.tls;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.apogeemq.remoting.tls.Certificates.Issuer;
 import io.apogeemq.remoting.tls.Certificates.Subject;
-import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,20 +10,20 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import javax.security.auth.x500.X500Principal;
 
 /** A certificate authority that writes PEM files into a test's folder. */
 public final class TestAuthority {
     private static final Duration LIFE = Duration.ofDays(365);
-    private static final int BOOLEAN = 0x01;
 
     /** The extension basicConstraints, with cA set. */
     private static final Der IS_AUTHORITY =
             Der.sequence(
                     Der.oid("551d13"),
-                    Der.of(Der.OCTET_STRING, Der.sequence(new Der(BOOLEAN, new byte[] {-1}))));
+                    Der.of(Der.OCTET_STRING, Der.sequence(new Der(Der.BOOLEAN, new byte[] {-1}))));
 
     private static final Der IS_NO_AUTHORITY =
             Der.sequence(Der.oid("551d13"), Der.of(Der.OCTET_STRING, Der.sequence()));
@@ -44,7 +41,7 @@ public final class TestAuthority {
     private TestAuthority(Path folder, String name, TestAuthority parent) {
         this.folder = folder;
         KeyPair keys = newKeys("EC");
-        this.issuer = new Issuer("CN=" + name, keys.getPrivate());
+        this.issuer = new Issuer(new X500Principal("CN=" + name), keys.getPrivate());
         Issuer signer = parent == null ? issuer : parent.issuer;
         String own = sign(signer, name, keys, Instant.now().plus(LIFE), IS_AUTHORITY);
         this.certificate = write(folder.resolve(name + ".pem"), own);
@@ -90,10 +87,7 @@ public final class TestAuthority {
     }
 
     private KeyFiles issue(String name, KeyPair keys, Instant notAfter, String... hosts) {
-        Der[] names =
-                Arrays.stream(hosts.length == 0 ? new String[] {name} : hosts)
-                        .map(TestAuthority::alternativeName)
-                        .toArray(Der[]::new);
+        List<String> names = hosts.length == 0 ? List.of(name) : List.of(hosts);
         return issue(name, keys, notAfter, Certificates.alternativeNames(names));
     }
 
@@ -106,21 +100,14 @@ public final class TestAuthority {
                         pem("PRIVATE KEY", keys.getPrivate().getEncoded())));
     }
 
-    private static Der alternativeName(String host) {
-        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
-        return address == null
-                ? new Der(Certificates.DNS_NAME, host.getBytes(US_ASCII))
-                : new Der(Certificates.IP_ADDRESS, address);
-    }
-
     private static String sign(
             Issuer signer, String name, KeyPair keys, Instant notAfter, Der extension) {
         try {
-            var subject = new Subject("CN=" + name, keys.getPublic());
+            var subject = new Subject(new X500Principal("CN=" + name), keys.getPublic());
             Instant notBefore = Instant.now().minus(LIFE);
             return pem(
                     "CERTIFICATE",
-                    Certificates.issue(subject, signer, notBefore, notAfter, extension)
+                    Certificates.issue(subject, signer, notBefore, notAfter, List.of(extension))
                             .getEncoded());
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);

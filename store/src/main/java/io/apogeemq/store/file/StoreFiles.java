@@ -114,7 +114,7 @@ public interface StoreFiles extends DurableFiles {
         if (!exists(path)) {
             return Optional.empty();
         }
-        try (StoreFile file = open(path)) {
+        try (StoreFile file = openToRead(path)) {
             ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.length()));
             file.read(content, 0);
             return Optional.of(content.array());

@@ -170,6 +170,7 @@ public final class Scrub implements AutoCloseable {
                             store.filesToRead(),
                             store.layout(),
                             delayLevels,
+                            config.json(),
                             findings,
                             meter);
             publish(true, false, "");

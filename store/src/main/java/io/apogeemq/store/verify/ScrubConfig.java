@@ -2,6 +2,7 @@ package io.apogeemq.store.verify;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.common.io.AtomicFile;
 import java.time.Duration;
 
 /**
@@ -10,11 +11,14 @@ import java.time.Duration;
  * @param isEnabled whether it runs regularly
  * @param bytesPerSecond maximum read rate of regular runs
  * @param interval time between the starts of two runs
+ * @param json checks the broker's tables, since the store has no parser of JSON
  */
-public record ScrubConfig(boolean isEnabled, long bytesPerSecond, Duration interval) {
+public record ScrubConfig(
+        boolean isEnabled, long bytesPerSecond, Duration interval, AtomicFile.Check json) {
 
-    /** Only on request. */
-    public static final ScrubConfig OFF = new ScrubConfig(false, 1 << 20, Duration.ofDays(1));
+    /** Only on request, and without parsing the tables. */
+    public static final ScrubConfig OFF =
+            new ScrubConfig(false, 1 << 20, Duration.ofDays(1), any -> true);
 
     public ScrubConfig {
         requireNonNull(interval, "interval");

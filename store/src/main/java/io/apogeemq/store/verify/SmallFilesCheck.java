@@ -1,5 +1,6 @@
 package io.apogeemq.store.verify;
 
+import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.store.checkpoint.QueueRegistry;
 import io.apogeemq.store.checkpoint.StoreCheckpoint;
 import io.apogeemq.store.file.StoreFile;
@@ -26,12 +27,19 @@ final class SmallFilesCheck {
     private final StoreLayout layout;
     private final Findings findings;
     private final ReadMeter meter;
+    private final AtomicFile.Check json;
 
-    SmallFilesCheck(StoreFiles files, StoreLayout layout, Findings findings, ReadMeter meter) {
+    SmallFilesCheck(
+            StoreFiles files,
+            StoreLayout layout,
+            Findings findings,
+            ReadMeter meter,
+            AtomicFile.Check json) {
         this.files = files;
         this.layout = layout;
         this.findings = findings;
         this.meter = meter;
+        this.json = json;
     }
 
     /**
@@ -134,7 +142,7 @@ final class SmallFilesCheck {
         if (bytes.length == 0) {
             return "it is empty";
         }
-        return JsonShape.isWhole(bytes) ? "" : "it is not valid JSON";
+        return json.isWhole(bytes) ? "" : "it is not valid JSON";
     }
 
     private void add(FindingKind kind, Path file, String detail) {

@@ -1,5 +1,6 @@
 package io.apogeemq.store.verify;
 
+import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.store.checkpoint.StoreCheckpoint;
 import io.apogeemq.store.commitlog.LogFile;
 import io.apogeemq.store.commitlog.LogFileGone;
@@ -45,6 +46,7 @@ public final class StoreVerifier implements AutoCloseable {
     private final StoreFiles files;
     private final StoreLayout layout;
     private final ReadMeter meter;
+    private final AtomicFile.Check json;
     private final Findings findings;
     private final List<LogFile> log;
     private final LogPeek peek;
@@ -65,6 +67,7 @@ public final class StoreVerifier implements AutoCloseable {
             StoreFiles files,
             StoreLayout layout,
             List<Duration> delayLevels,
+            AtomicFile.Check json,
             Findings findings,
             ReadMeter meter)
             throws IOException {
@@ -73,6 +76,7 @@ public final class StoreVerifier implements AutoCloseable {
         this.layout = layout;
         this.findings = findings;
         this.meter = meter;
+        this.json = json;
         this.log = source.logFiles();
         long checksumsFrom =
                 StoreCheckpoint.read(files, layout.checkpointFile()).found().checksumsFrom();
@@ -103,12 +107,13 @@ public final class StoreVerifier implements AutoCloseable {
             StoreLayout layout,
             StoreSizes sizes,
             List<Duration> delayLevels,
+            AtomicFile.Check json,
             Findings findings,
             ReadMeter meter)
             throws IOException {
         StoreAtRest source = new StoreAtRest(files, layout, sizes, meter);
         StoreVerifier verifier =
-                new StoreVerifier(source, files, layout, delayLevels, findings, meter);
+                new StoreVerifier(source, files, layout, delayLevels, json, findings, meter);
         verifier.checkLogFiles(sizes);
         return verifier;
     }
@@ -119,10 +124,11 @@ public final class StoreVerifier implements AutoCloseable {
             StoreFiles files,
             StoreLayout layout,
             List<Duration> delayLevels,
+            AtomicFile.Check json,
             Findings findings,
             ReadMeter meter)
             throws IOException {
-        return new StoreVerifier(source, files, layout, delayLevels, findings, meter);
+        return new StoreVerifier(source, files, layout, delayLevels, json, findings, meter);
     }
 
     private void checkLogFiles(StoreSizes sizes) throws IOException {
@@ -156,7 +162,7 @@ public final class StoreVerifier implements AutoCloseable {
             case DERIVED -> stepDerived();
             case SMALL_FILES -> {
                 long end = walk.position();
-                new SmallFilesCheck(files, layout, findings, meter)
+                new SmallFilesCheck(files, layout, findings, meter, json)
                         .run(end, source.limit() != Long.MAX_VALUE);
                 phase = Phase.DONE;
             }

@@ -292,6 +292,7 @@ final class DamageCampaign {
                         layout,
                         StoreSizes.find(copy, layout),
                         config.delayLevels(),
+                        any -> true,
                         findings,
                         new ReadMeter())) {
             while (verifier.step()) {

@@ -2,6 +2,7 @@ package io.apogeemq.store.file;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.Quick;
 import io.apogeemq.common.io.AtomicFile;
@@ -16,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Quick
 class DiskFilesTest {
-    /** Not even root may open it for writing. */
-    private static final Path FORBIDDEN = Path.of("/proc/sys/kernel/ostype");
+    /** Not even root may read it. */
+    private static final Path FORBIDDEN = Path.of("/proc/sys/vm/drop_caches");
 
     private final StoreFiles files = StoreFiles.onDisk();
 
@@ -31,5 +32,16 @@ class DiskFilesTest {
                 AccessDeniedException.class, () -> new AtomicFile(files, file).read(any -> true));
 
         assertFalse(Files.exists(folder.resolve("topics.json.unreadable")));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aFileThatCannotBeWrittenIsRead(@TempDir Path folder) throws IOException {
+        // Not even root may open it for writing.
+        Path file =
+                Files.createSymbolicLink(
+                        folder.resolve("topics.json"), Path.of("/proc/sys/kernel/ostype"));
+
+        assertTrue(files.read(file).isPresent());
     }
 }

@@ -107,7 +107,7 @@ class ScrubResumeTest {
         StoreConfig config =
                 StoreFixture.config(ROOT).toBuilder()
                         .index(new IndexConfig(true, 16, 250))
-                        .scrub(new ScrubConfig(true, 64 << 10, Duration.ofDays(1)))
+                        .scrub(new ScrubConfig(true, 64 << 10, Duration.ofDays(1), any -> true))
                         .build();
         return MessageStore.open(config, ArrivalListener.NONE, clock, disk, loops).start();
     }

@@ -321,14 +321,14 @@ class ScrubTest {
                     }
 
                     @Override
-                    public StoreFile open(Path path) throws IOException {
-                        return openToRead(path.resolveSibling("gone"));
+                    public StoreFile openToRead(Path path) throws IOException {
+                        return super.openToRead(path.resolveSibling("gone"));
                     }
                 };
         var findings = new Findings(1, any -> {});
         var layout = new StoreLayout(directory, directory.resolve("commitlog"));
 
-        new SmallFilesCheck(replacing, layout, findings, new ReadMeter()).run(0, true);
+        new SmallFilesCheck(replacing, layout, findings, new ReadMeter(), any -> true).run(0, true);
 
         assertEquals(List.of(), findings.kept());
     }
@@ -350,7 +350,7 @@ class ScrubTest {
 
     @Test
     void beginsByItselfOnceInEachPeriod() throws Exception {
-        ScrubConfig often = new ScrubConfig(true, UNBOUNDED, Duration.ofMillis(200));
+        ScrubConfig often = new ScrubConfig(true, UNBOUNDED, Duration.ofMillis(200), any -> true);
         try (MessageStore store = open(config(directory).toBuilder().scrub(often).build())) {
             fill(store, 100);
 

@@ -1,5 +1,7 @@
 package io.apogeemq.store.verify;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apogeemq.store.StoreConfig;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.file.StoreLayout;
@@ -26,6 +28,8 @@ final class VerifyFixture {
                         layout,
                         StoreSizes.find(files, layout),
                         StoreConfig.DEFAULT_DELAY_LEVELS,
+                        // The store has no parser of JSON.
+                        json -> new String(json, UTF_8).strip().endsWith("}"),
                         findings,
                         new ReadMeter())) {
             while (verifier.step()) {

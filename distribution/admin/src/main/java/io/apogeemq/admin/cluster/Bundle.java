@@ -6,7 +6,6 @@ import io.apogeemq.admin.doctor.Quorum;
 import io.apogeemq.admin.doctor.Topology;
 import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
-import io.apogeemq.admin.output.IndentedJson;
 import io.apogeemq.admin.output.Secrets;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.BrokerNode;
@@ -262,7 +261,7 @@ final class Bundle implements AutoCloseable {
     }
 
     private static String json(JsonBody body) {
-        return IndentedJson.of(WireJson.text(body));
+        return WireJson.indented(body);
     }
 
     private static String lines(Stream<?> lines) {

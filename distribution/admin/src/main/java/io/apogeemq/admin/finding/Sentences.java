@@ -1,5 +1,7 @@
 package io.apogeemq.admin.finding;
 
+import io.apogeemq.common.config.ByteSize;
+import io.apogeemq.common.config.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -19,8 +21,6 @@ import java.util.regex.Pattern;
 final class Sentences {
     private static final String BUNDLE = "io.apogeemq.admin.finding.findings";
     private static final Pattern PLACE = Pattern.compile("\\{(\\w+)(?:\\|([^|}]+)\\|([^|}]+))?}");
-    private static final List<String> BYTE_UNITS =
-            List.of("KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
     private static final int MAX_NAMES = 8;
 
     /** The facts that are added up over replica sets. */
@@ -75,8 +75,11 @@ final class Sentences {
             return switch (amount.unit()) {
                 case COUNT -> String.format(Locale.ROOT, "%,d", amount.value());
                 case POSITION -> Long.toString(amount.value());
-                case MILLIS -> time(Duration.ofMillis(amount.value()));
-                case BYTES -> bytes(amount.value());
+                case MILLIS ->
+                        Durations.rounded(
+                                Duration.ofSeconds(amount.value() / 1000),
+                                unit -> text("time." + unit));
+                case BYTES -> ByteSize.rounded(amount.value());
             };
         }
         return fact instanceof Fact.Names list ? names(list.names()) : ((Fact.Text) fact).text();
@@ -90,26 +93,5 @@ final class Sentences {
         return names.size() <= MAX_NAMES
                 ? first
                 : text("list.more").formatted(first, names.size() - MAX_NAMES);
-    }
-
-    private String time(Duration time) {
-        if (time.toDays() >= 4) {
-            return text("time.days").formatted(time.toDays());
-        }
-        if (time.toHours() >= 2) {
-            return text("time.hours").formatted(time.toHours());
-        }
-        return time.toMinutes() >= 2
-                ? text("time.minutes").formatted(time.toMinutes())
-                : text("time.seconds").formatted(time.toSeconds());
-    }
-
-    private static String bytes(long bytes) {
-        if (bytes < 1024) {
-            return bytes + " B";
-        }
-        int power = (63 - Long.numberOfLeadingZeros(bytes)) / 10;
-        double scaled = (double) bytes / (1L << (10 * power));
-        return String.format(Locale.ROOT, "%.1f %s", scaled, BYTE_UNITS.get(power - 1));
     }
 }

@@ -1,12 +1,13 @@
 package io.apogeemq.admin.group;
 
+import io.apogeemq.common.config.Durations;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.LagReport;
 import io.apogeemq.remoting.protocol.lag.Throughput;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.time.Duration;
-import java.util.Locale;
+import java.time.temporal.ChronoUnit;
 import java.util.OptionalLong;
 
 /** The figures of a lag as single words for tables, and as JSON members. Threads: pure functions. */
@@ -19,7 +20,7 @@ final class LagText {
         return count.isPresent() ? Long.toString(count.getAsLong()) : UNKNOWN;
     }
 
-    /** {@code 45s}, {@code 12m05s}, {@code 3h20m}, {@code 2d04h} or {@code never}; rounded down. */
+    /** {@code 45s}, {@code 12m}, {@code 3h20m}, {@code 2d4h} or {@code never}; rounded down. */
     static String time(OptionalLong millis) {
         if (millis.isEmpty()) {
             return UNKNOWN;
@@ -27,16 +28,8 @@ final class LagText {
         if (millis.getAsLong() == Lag.NEVER) {
             return "never";
         }
-        Duration time = Duration.ofMillis(millis.getAsLong());
-        if (time.toDays() > 0) {
-            return String.format(Locale.ROOT, "%dd%02dh", time.toDays(), time.toHoursPart());
-        }
-        if (time.toHours() > 0) {
-            return String.format(Locale.ROOT, "%dh%02dm", time.toHours(), time.toMinutesPart());
-        }
-        return time.toMinutes() > 0
-                ? String.format(Locale.ROOT, "%dm%02ds", time.toMinutes(), time.toSecondsPart())
-                : time.toSeconds() + "s";
+        Duration time = Duration.ofMillis(millis.getAsLong()).truncatedTo(ChronoUnit.SECONDS);
+        return Durations.rounded(time, unit -> unit.substring(0, 1)).replace(" ", "");
     }
 
     /** Leaves out what is unknown, and times that never come. */

@@ -1,6 +1,8 @@
 package io.apogeemq.admin.growth;
 
+import io.apogeemq.common.config.Durations;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -32,13 +34,9 @@ final class TimeLeft {
         return Optional.of(Duration.ofNanos((long) (nanosEach * left)));
     }
 
-    /** For example {@code 45 s}, {@code 12 min} or {@code 3 h 20 min}; rounded up. */
+    /** Rounded up to a second, so that no wait reads as none. */
     static String words(Duration time) {
-        long seconds = time.plusNanos(999_999_999).toSeconds();
-        if (seconds < 120) {
-            return seconds + " s";
-        }
-        long minutes = (seconds + 59) / 60;
-        return minutes < 120 ? minutes + " min" : minutes / 60 + " h " + minutes % 60 + " min";
+        return Durations.rounded(
+                time.plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS), unit -> unit);
     }
 }

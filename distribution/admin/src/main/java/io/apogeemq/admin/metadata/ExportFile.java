@@ -3,7 +3,6 @@ package io.apogeemq.admin.metadata;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
-import io.apogeemq.admin.output.IndentedJson;
 import io.apogeemq.common.io.AtomicFile;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.WireJson;
@@ -52,11 +51,7 @@ final class ExportFile {
     }
 
     private static Path save(Invocation call, String name, JsonBody content, boolean isSecret) {
-        return save(
-                call,
-                name,
-                IndentedJson.of(WireJson.text(content)) + System.lineSeparator(),
-                isSecret);
+        return save(call, name, WireJson.indented(content) + System.lineSeparator(), isSecret);
     }
 
     private static Path save(Invocation call, String name, String content, boolean isSecret) {

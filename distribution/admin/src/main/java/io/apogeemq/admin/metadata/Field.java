@@ -177,7 +177,7 @@ record Field<C>(
                             config -> Optional.ofNullable(getter.apply(config).get(name)),
                             (config, text) -> {
                                 Map<String, String> all = new HashMap<>(getter.apply(config));
-                                all.put(name, text);
+                                all.put(name, attribute.stored(text));
                                 return setter.apply(config, all);
                             }));
         }

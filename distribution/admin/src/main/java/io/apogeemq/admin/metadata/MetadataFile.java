@@ -5,6 +5,7 @@ import io.apogeemq.common.config.NearestName;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
+import io.apogeemq.common.io.TextInput;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.common.topic.TopicName;
@@ -16,8 +17,6 @@ import io.apogeemq.remoting.protocol.growth.Setting;
 import io.apogeemq.remoting.protocol.topic.TopicConfigJson;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -161,7 +160,6 @@ final class MetadataFile {
         return new Metadata(topics, groups, Optional.of(settings));
     }
 
-    /** UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell writes it. */
     private String text() {
         if (content == null) {
             content = readText();
@@ -170,27 +168,20 @@ final class MetadataFile {
     }
 
     private String readText() {
-        byte[] bytes;
         try (InputStream in = Files.newInputStream(Path.of(name))) {
-            bytes = in.readNBytes(MAX_BYTES + 1);
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
+                throw problem("it is larger than " + (MAX_BYTES >> 20) + " MiB; split it");
+            }
+            String text = TextInput.decode(bytes);
+            if (!TextInput.isValid(text)) {
+                throw problem("line " + TextInput.invalidLine(text) + " " + TextInput.NOT_UTF_8);
+            }
+            return text;
         } catch (NoSuchFileException e) {
             throw problem("it does not exist");
         } catch (IOException | InvalidPathException e) {
             throw problem("it can't be read: " + e);
-        }
-        if (bytes.length > MAX_BYTES) {
-            throw problem("it is larger than " + (MAX_BYTES >> 20) + " MiB; split it");
-        }
-        boolean isUtf16 = bytes.length > 1 && (bytes[0] == (byte) 0xFF || bytes[0] == (byte) 0xFE);
-        try {
-            String text =
-                    (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                            .newDecoder()
-                            .decode(ByteBuffer.wrap(bytes))
-                            .toString();
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
-        } catch (CharacterCodingException e) {
-            throw problem("it is not UTF-8 text; save it as UTF-8");
         }
     }
 

@@ -1,12 +1,11 @@
 package io.apogeemq.admin.metadata;
 
+import io.apogeemq.common.config.Durations;
 import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.topic.Attribute.Values;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A group's retry policy as one line of text. Threads: pure functions. */
@@ -16,9 +15,8 @@ final class RetryPolicyText {
                     "default, delays like '500ms 10s 5m', or 'exponential 5s 2h 2'",
                     RetryPolicyText::parse);
 
-    private static final Pattern DELAY = Pattern.compile("([0-9]{1,12})(ms|s|m|h)");
-    private static final Map<String, Long> UNIT_MILLIS =
-            Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L);
+    private static final Duration LONGEST =
+            Duration.ofDays(999_999_999); // a due time must fit a long
 
     private RetryPolicyText() {}
 
@@ -38,7 +36,7 @@ final class RetryPolicyText {
     }
 
     private static String text(long millis) {
-        return millis % 1000 == 0 ? millis / 1000 + "s" : millis + "ms";
+        return Durations.exact(Duration.ofMillis(millis));
     }
 
     private static Optional<GroupRetryPolicy> parse(String text) {
@@ -61,9 +59,9 @@ final class RetryPolicyText {
     private static Optional<List<Long>> millis(List<String> words) {
         List<Long> delays =
                 words.stream()
-                        .map(DELAY::matcher)
-                        .filter(Matcher::matches)
-                        .map(it -> Long.parseLong(it.group(1)) * UNIT_MILLIS.get(it.group(2)))
+                        .flatMap(it -> Durations.parse(it).stream())
+                        .filter(it -> !it.isNegative() && it.compareTo(LONGEST) <= 0)
+                        .map(Duration::toMillis)
                         .toList();
         return delays.size() == words.size() ? Optional.of(delays) : Optional.empty();
     }

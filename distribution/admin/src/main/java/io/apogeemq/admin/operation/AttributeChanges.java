@@ -1,5 +1,7 @@
 package io.apogeemq.admin.operation;
 
+import io.apogeemq.common.group.GroupAttributes;
+import io.apogeemq.common.topic.TopicAttributes;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,7 +19,8 @@ public final class AttributeChanges {
             Map<String, String> present, Map<String, String> wanted) {
         SortedMap<String, String> changes = new TreeMap<>();
         wanted.forEach(
-                (name, value) -> {
+                (name, typed) -> {
+                    String value = stored(name, typed);
                     if (!value.equals(present.getOrDefault(name, ""))) {
                         changes.put((value.isEmpty() ? "-" : "+") + name, value);
                     }
@@ -62,10 +65,16 @@ public final class AttributeChanges {
                     if (name.startsWith("-")) {
                         after.remove(name.substring(1));
                     } else {
-                        after.put(name.startsWith("+") ? name.substring(1) : name, value);
+                        String key = name.startsWith("+") ? name.substring(1) : name;
+                        after.put(key, stored(key, value));
                     }
                 });
         return after;
+    }
+
+    /** As the broker will hold it.  */
+    private static String stored(String name, String value) {
+        return TopicAttributes.SCHEMA.stored(name, GroupAttributes.SCHEMA.stored(name, value));
     }
 
     /** The changes that give a new topic or group what its model has after these changes. */

@@ -1,5 +1,6 @@
 package io.apogeemq.admin.output;
 
+import io.apogeemq.common.config.Durations;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,7 +9,7 @@ import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -28,15 +29,6 @@ public final class TypedTime {
 
     private static final long YEAR_2000 = 946_684_800_000L;
     private static final Duration MOST_AHEAD = Duration.ofDays(366);
-
-    private static final Pattern RELATIVE = Pattern.compile("[+-](\\d{1,9} ?[smhd]){1,4}");
-    private static final Pattern AMOUNT = Pattern.compile("(\\d+) ?([smhd])");
-    private static final Map<String, Duration> UNITS =
-            Map.of(
-                    "s", Duration.ofSeconds(1),
-                    "m", Duration.ofMinutes(1),
-                    "h", Duration.ofHours(1),
-                    "d", Duration.ofDays(1));
 
     /** Why a text is not read as a time. As milliseconds, these numbers would be decades off. */
     public enum Mistake {
@@ -95,9 +87,11 @@ public final class TypedTime {
                         ? OptionalLong.of(Long.parseLong(text))
                         : OptionalLong.empty();
             }
+            Optional<Duration> distance =
+                    text.matches("[+-].*") ? Durations.parse(text) : Optional.empty();
             long millis =
-                    RELATIVE.matcher(text).matches()
-                            ? nowMillis + distanceMillis(text)
+                    distance.isPresent()
+                            ? Math.addExact(nowMillis, distance.get().toMillis())
                             : date(asIso(text), zone).toEpochMilli();
             return OptionalLong.of(Math.max(0, millis));
         } catch (DateTimeException | ArithmeticException | NumberFormatException e) {
@@ -120,18 +114,6 @@ public final class TypedTime {
         return !typed.strip().matches("\\d+")
                 || BOUNDS.contains(millis)
                 || (millis >= YEAR_2000 && millis <= nowMillis + MOST_AHEAD.toMillis());
-    }
-
-    private static long distanceMillis(String text) {
-        long millis =
-                AMOUNT.matcher(text)
-                        .results()
-                        .mapToLong(
-                                it ->
-                                        Long.parseLong(it.group(1))
-                                                * UNITS.get(it.group(2)).toMillis())
-                        .sum();
-        return text.startsWith("-") ? -millis : millis;
     }
 
     /** Also takes RocketMQ's form, and what our tools and date(1) print. */

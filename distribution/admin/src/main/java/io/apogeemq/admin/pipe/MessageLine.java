@@ -77,10 +77,7 @@ final class MessageLine {
             json.member("flag", message.flag());
         }
         json.texts("properties", userProperties(message));
-        Optional<String> text =
-                hasControlBytes(body)
-                        ? Optional.empty()
-                        : StrictText.decode(body, body.length, UTF_8);
+        Optional<String> text = hasControlBytes(body) ? Optional.empty() : StrictText.decode(body);
         if (text.isPresent()) {
             json.member("body", text.get());
         } else {

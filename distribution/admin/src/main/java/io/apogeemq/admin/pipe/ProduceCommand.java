@@ -28,7 +28,7 @@ public final class ProduceCommand {
     private static final int MAX_BODY_BYTES = 4 << 20;
 
     /** JSON's escapes can make a body three times as long. */
-    private static final int MAX_LINE_BYTES = 13 << 20;
+    private static final int MAX_LINE_CHARS = 13 << 20;
 
     private final Invocation call;
     private final String topic;
@@ -170,7 +170,7 @@ public final class ProduceCommand {
     private void sendLines(InputStream in, WindowSender sender, TopicAdvice advice)
             throws IOException {
         boolean isJson = format.equals("json");
-        var lines = new InputLines(in, MAX_LINE_BYTES, sender::flush);
+        var lines = new InputLines(in, MAX_LINE_CHARS, sender::flush);
         try {
             for (String line = lines.next(); line != null; line = lines.next()) {
                 if (isJson ? line.isBlank() : line.isEmpty()) {

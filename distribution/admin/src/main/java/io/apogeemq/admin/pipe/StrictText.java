@@ -1,8 +1,9 @@
 package io.apogeemq.admin.pipe;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.UsageProblem;
-import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.Optional;
 import org.apache.commons.cli.Option;
@@ -14,13 +15,9 @@ final class StrictText {
     private StrictText() {}
 
     /** Empty if the bytes are not valid. */
-    static Optional<String> decode(byte[] bytes, int length, Charset charset) {
-        String text = new String(bytes, 0, length, charset);
-        if (text.indexOf(REPLACEMENT) < 0) {
-            return Optional.of(text);
-        }
-        byte[] again = text.getBytes(charset);
-        return Arrays.equals(bytes, 0, length, again, 0, again.length)
+    static Optional<String> decode(byte[] bytes) {
+        String text = new String(bytes, UTF_8);
+        return text.indexOf(REPLACEMENT) < 0 || Arrays.equals(bytes, text.getBytes(UTF_8))
                 ? Optional.of(text)
                 : Optional.empty();
     }

@@ -3,6 +3,7 @@ package io.apogeemq.admin.setup;
 import io.apogeemq.admin.Arguments;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.OptionTexts;
+import io.apogeemq.remoting.tls.Certificates;
 import io.apogeemq.remoting.tls.CertifiedKey;
 import io.apogeemq.remoting.tls.KeyFiles;
 import io.apogeemq.remoting.tls.Pem;
@@ -70,7 +71,9 @@ sealed interface Authority {
         }
 
         private static Own create(int days) {
-            CertifiedKey signer = Keytool.newAuthority(AUTHORITY_DAYS);
+            // The name is unique, so that one file can trust several clusters.
+            String name = "apogeemq-ca-" + Secrets.password().substring(0, 8);
+            CertifiedKey signer = Certificates.newAuthority(name, AUTHORITY_DAYS);
             return new Own(signer, signer.chain(), days);
         }
 
@@ -86,7 +89,7 @@ sealed interface Authority {
             List<X509Certificate> trusted = new ArrayList<>(Pem.certificates(files.certificate()));
             if (signer.expiry().isBefore(Instant.now().plus(NOTICE.plusDays(days)))) {
                 trusted.remove(signer.certificate());
-                signer = Keytool.extend(signer, AUTHORITY_DAYS);
+                signer = Certificates.extend(signer, AUTHORITY_DAYS);
                 trusted.add(signer.certificate());
             }
             return new Own(signer, List.copyOf(trusted), days);
@@ -94,7 +97,7 @@ sealed interface Authority {
 
         @Override
         public CertifiedKey issue(String host, SharedNames shared) {
-            CertifiedKey issued = Keytool.issue(signer, shared.ofNode(host), days);
+            CertifiedKey issued = Certificates.newServer(signer, shared.ofNode(host), days);
             issued.requireAccepted(host, trusted);
             return issued;
         }

@@ -116,13 +116,15 @@ final class NodeFolder {
     }
 
     static void copySecrets(NewFiles files, Path folder, Path from) {
-        for (String name : List.of(NodeFiles.SECRETS, NodeFiles.PASSWORD_KEY)) {
-            try {
-                files.addSecret(folder.resolve(name), Files.readString(from.resolve(name)));
-            } catch (IOException e) {
-                throw new CommandFailed(
-                        "nothing was changed: '" + from.resolve(name) + "' can't be read: " + e);
-            }
+        files.addSecret(
+                folder.resolve(NodeFiles.SECRETS),
+                ConfigFile.read(from.resolve(NodeFiles.SECRETS)).text());
+        String name = NodeFiles.PASSWORD_KEY; // unchanged, since nodes compare its fingerprint
+        try {
+            files.addSecret(folder.resolve(name), Files.readString(from.resolve(name)));
+        } catch (IOException e) {
+            throw new CommandFailed(
+                    "nothing was changed: '" + from.resolve(name) + "' can't be read: " + e);
         }
     }
 

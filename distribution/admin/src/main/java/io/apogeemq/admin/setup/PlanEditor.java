@@ -12,6 +12,7 @@ import io.apogeemq.admin.finding.Kind;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.common.concurrent.Clock;
+import io.apogeemq.common.config.ByteSize;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
 import io.apogeemq.node.Mover;
@@ -192,8 +193,8 @@ public final class PlanEditor {
                     "'%s' would get copies of %s, but has room for %s; enlarge its disk, or lower fileReservedTime"
                             .formatted(
                                     node.name(),
-                                    PlanText.size(bytes),
-                                    PlanText.size(node.roomBytes())));
+                                    ByteSize.rounded(bytes),
+                                    ByteSize.rounded(node.roomBytes())));
         }
     }
 

@@ -5,6 +5,7 @@ import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.doctor.ChangingNodes;
 import io.apogeemq.admin.doctor.NodeLayout;
 import io.apogeemq.admin.doctor.ZoneSafety;
+import io.apogeemq.common.config.ByteSize;
 import io.apogeemq.common.error.ShellQuoting;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
@@ -15,7 +16,6 @@ import io.apogeemq.remoting.protocol.inspect.PlanProgress;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -133,7 +133,8 @@ record PlanText(Invocation call, Context context, RunningNodes nodes, Plan plan)
                 changes.add("begins on " + list(gains));
             } else if (!gains.isEmpty()) {
                 changes.add(
-                        "is copied to %s (%s)".formatted(list(gains), size(nodes.bytesOf(name))));
+                        "is copied to %s (%s)"
+                                .formatted(list(gains), ByteSize.rounded(nodes.bytesOf(name))));
             }
             if (!loses.isEmpty()) {
                 changes.add("leaves " + list(loses));
@@ -211,7 +212,9 @@ record PlanText(Invocation call, Context context, RunningNodes nodes, Plan plan)
         for (String node : plan.joining()) {
             long bytes = nodes.bytesFor(node, plan);
             if (bytes > 0) {
-                out.println("The disk of %s needs room for %s.".formatted(node, size(bytes)));
+                out.println(
+                        "The disk of %s needs room for %s."
+                                .formatted(node, ByteSize.rounded(bytes)));
             }
         }
         if (isDryRun) {
@@ -238,9 +241,5 @@ record PlanText(Invocation call, Context context, RunningNodes nodes, Plan plan)
 
     private static String list(List<?> items) {
         return items.stream().map(Object::toString).collect(Collectors.joining(", "));
-    }
-
-    static String size(long bytes) {
-        return String.format(Locale.ROOT, "%,d MiB", (bytes + (1 << 20) - 1) >> 20);
     }
 }

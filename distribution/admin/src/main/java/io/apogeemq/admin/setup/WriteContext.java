@@ -17,8 +17,8 @@ import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.error.ShellQuoting;
+import io.apogeemq.common.io.TextInput;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -113,7 +113,7 @@ public final class WriteContext {
     private static String certificatesIn(Path file) {
         try {
             return CERTIFICATE
-                    .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+                    .matcher(TextInput.decode(Files.readAllBytes(file)))
                     .results()
                     .map(it -> it.group() + "\n")
                     .collect(Collectors.joining());

@@ -55,6 +55,7 @@ final class Verification {
                         call.layout(),
                         call.sizes(),
                         StoreConfig.DEFAULT_DELAY_LEVELS,
+                        WireJson::isWhole,
                         findings,
                         meter)) {
             long begin = System.nanoTime();

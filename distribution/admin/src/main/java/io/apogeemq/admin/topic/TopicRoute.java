@@ -3,7 +3,6 @@ package io.apogeemq.admin.topic;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.Subject;
-import io.apogeemq.admin.output.IndentedJson;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.route.BrokerData;
@@ -36,7 +35,7 @@ public final class TopicRoute {
                     if (call.arguments().has("list")) {
                         printTable(route, out);
                     } else {
-                        IndentedJson.of(WireJson.text(route)).lines().forEach(out::println);
+                        WireJson.indented(route).lines().forEach(out::println);
                     }
                 });
     }

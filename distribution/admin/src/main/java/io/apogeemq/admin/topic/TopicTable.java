@@ -104,7 +104,7 @@ final class TopicTable {
                         "#InTPS",
                         0,
                         it -> it.isCounted ? String.format(Locale.ROOT, "%.2f", it.inTps) : UNKNOWN)
-                .column("#Retention", 0, it -> it.retention.map(TopicTable::text).orElse(UNKNOWN))
+                .column("#Retention", 0, it -> it.retention.map(Retention::text).orElse(UNKNOWN))
                 .column("#Groups", 0, it -> it.groups.map(TopicTable::names).orElse(UNKNOWN))
                 .column("#Bytes", 0, it -> it.bytes.map(sum -> "~" + sum.stored).orElse(UNKNOWN))
                 .column(
@@ -115,11 +115,6 @@ final class TopicTable {
                                         .map(sum -> Long.toString(Math.round(sum.perSecond)))
                                         .orElse(UNKNOWN))
                 .print(out);
-    }
-
-    private static String text(Duration retention) {
-        boolean isInHours = retention.toSeconds() % 3600 == 0 && retention.toHoursPart() > 0;
-        return isInHours ? retention.toHours() + "h" : Retention.text(retention);
     }
 
     private static String names(SortedSet<String> groups) {

@@ -38,7 +38,7 @@ class TimeLeftTest {
     void roundsUpToUnitsThatFit() {
         assertEquals("1 s", TimeLeft.words(ofMillis(1)));
         assertEquals("119 s", TimeLeft.words(ofSeconds(119)));
-        assertEquals("3 min", TimeLeft.words(ofSeconds(121)));
+        assertEquals("2 min", TimeLeft.words(ofSeconds(121)));
         assertEquals("3 h 20 min", TimeLeft.words(ofMinutes(200)));
     }
 

@@ -52,12 +52,16 @@ class OutputTest {
 
     @Test
     void indentsJsonWithoutTouchingItsTexts() {
-        String json = "{\"a\":[1,{\"b\":\"x,{}:\\\"\"}],\"c\":{},\"d\":[]}";
+        String indented =
+                WireJson.indented(
+                        out -> {
+                            out.beginObject().name("a").beginArray().value(Long.MAX_VALUE);
+                            out.beginObject().member("b", "x,{}:\"").endObject().endArray();
+                            out.name("c").beginObject().endObject().endObject();
+                        });
 
-        String indented = IndentedJson.of(json);
-
-        assertTrue(indented.replace("\r", "").startsWith("{\n\t\"a\": [\n\t\t1,\n\t\t{"));
-        assertTrue(indented.contains("\"c\": {},"), indented);
+        assertTrue(indented.startsWith("{\n\t\"a\":[\n\t\t9223372036854775807,\n\t\t{"), indented);
+        assertTrue(indented.contains("\"c\":{}"), indented);
         assertEquals(
                 "x,{}:\"",
                 WireJson.object(indented)

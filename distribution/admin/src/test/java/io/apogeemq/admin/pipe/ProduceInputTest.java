@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The input of {@code produce} is read as it was meant, or refused. */
 class ProduceInputTest {
-    private static InputLines lines(byte[] bytes) {
+    private static InputLines lines(byte[] bytes) throws IOException {
         return new InputLines(new ByteArrayInputStream(bytes), 300, () -> {});
     }
 

@@ -127,7 +127,7 @@ class ChangeNodesTest {
         assertHas(read("admin/prometheus.yml"), NEW + ":5557");
         assertHas(
                 said,
-                "is copied to " + NEW + " (100 MiB)",
+                "is copied to " + NEW + " (100.0 MiB)",
                 "broker-e begins on",
                 "10951",
                 "ignore nodes and replicaSets in node.conf",
@@ -234,7 +234,7 @@ class ChangeNodesTest {
         assertRefused(REMOVE, "replicaSets=2");
         nodes.ownPlans.clear();
         nodes.roomBytes = ScriptedNodes.LOG_BYTES / 2;
-        assertRefused(REMOVE, "has room for 50 MiB");
+        assertRefused(REMOVE, "has room for 50.0 MiB");
         nodes.roomBytes = Long.MAX_VALUE;
         nodes.withoutMaster.add("broker-b");
         assertRefused(REMOVE, "broker-b has no master");

@@ -16,6 +16,7 @@ import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.node.NodeFiles;
 import io.apogeemq.remoting.protocol.admin.NewCertificate;
+import io.apogeemq.remoting.tls.Certificates;
 import io.apogeemq.remoting.tls.CertifiedKey;
 import io.apogeemq.remoting.tls.KeyFiles;
 import io.apogeemq.remoting.tls.OwnCertificate;
@@ -58,7 +59,7 @@ class RenewCertificatesTest {
     @Test
     @GateOnly
     void runningNodesTakeNewCertificatesAndACaNearItsEndIsExtended() throws IOException {
-        CertifiedKey ca = Keytool.newAuthority(20);
+        CertifiedKey ca = Certificates.newAuthority("apogeemq-ca-old", 20);
         start(new Authority.Own(ca, ca.chain(), 10));
         Files.writeString(folder.resolve("admin/ca.key"), Pem.of(ca.key()));
         Files.writeString(folder.resolve("admin/certificates.conf"), "sharedNames=mq.example.com");

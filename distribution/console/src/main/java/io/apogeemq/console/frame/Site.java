@@ -2,7 +2,6 @@ package io.apogeemq.console.frame;
 
 import gg.jte.ContentType;
 import gg.jte.TemplateEngine;
-import io.apogeemq.admin.output.IndentedJson;
 import io.apogeemq.common.budget.Account;
 import io.apogeemq.common.budget.Holding;
 import io.apogeemq.common.concurrent.BoundedExecutor;
@@ -227,7 +226,7 @@ public final class Site implements Handler, AutoCloseable {
 
     /** The OpenAPI document. */
     public String openApi() {
-        return IndentedJson.of(WireJson.text(OpenApi.describe(operations))) + "\n";
+        return WireJson.indented(OpenApi.describe(operations)) + "\n";
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.apogeemq.console.frame;
 
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.admin.output.TypedTime;
+import io.apogeemq.common.config.ByteSize;
+import io.apogeemq.common.config.Durations;
 import io.apogeemq.http.HttpError;
 import java.text.NumberFormat;
 import java.time.Duration;
@@ -31,7 +33,6 @@ public final class Ui {
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
     private static final DateTimeFormatter EXACT_TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT);
-    private static final List<String> BYTE_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB");
 
     private final Site site;
     private final Preferences preferences;
@@ -87,34 +88,17 @@ public final class Ui {
 
     /** Such as {@code 1.5 MiB}. */
     public String bytes(long bytes) {
-        double amount = (double) bytes;
-        int unit = 0;
-        for (; amount >= 1024 && unit < BYTE_UNITS.size() - 1; unit++) {
-            amount /= 1024;
-        }
-        return decimal(amount, amount < 100 ? 1 : 0) + " " + BYTE_UNITS.get(unit);
+        return ByteSize.rounded(bytes);
     }
 
     /** In its one or two largest units, such as {@code 3 h 5 min}. */
     public String duration(long millis) {
-        Duration time = Duration.ofMillis(Math.max(0, millis));
-        if (time.toDays() > 0) {
-            return t("time.days", time.toDays(), time.toHoursPart());
-        }
-        if (time.toHours() > 0) {
-            return t("time.hours", time.toHours(), time.toMinutesPart());
-        }
-        if (time.toMinutes() > 0) {
-            return t("time.minutes", time.toMinutes());
-        }
-        return time.toSeconds() > 0
-                ? t("time.seconds", time.toSeconds())
-                : t("time.millis", time.toMillis());
+        return Durations.rounded(Duration.ofMillis(Math.max(0, millis)), unit -> t("time." + unit));
     }
 
-    /** A time that was configured, such as {@code 3 d}: without a last part that is 0. */
+    /** A time that was configured, such as {@code 3 d}. */
     public String period(OptionalLong millis) {
-        return duration(millis).replaceFirst(" 0 \\S+$", "");
+        return duration(millis);
     }
 
     /** A duration, or {@link #UNKNOWN}. */

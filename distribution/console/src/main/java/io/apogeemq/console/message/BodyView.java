@@ -1,6 +1,5 @@
 package io.apogeemq.console.message;
 
-import io.apogeemq.admin.output.IndentedJson;
 import io.apogeemq.client.compress.BodyCodec;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.message.MessageExt;
@@ -12,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The body of a message as a consumer gets it, and the ways to show it. Immutable. */
 public final class BodyView {
@@ -23,7 +24,11 @@ public final class BodyView {
     private static final int PREVIEW_BYTES = 200;
     private static final int HEX_PREVIEW_BYTES = 24;
     private static final int BYTES_PER_LINE = 16;
-    private static final String JSON_OUTSIDE_OF_TEXTS = "{}[]:,0123456789+-.eEtruefalsn";
+
+    /** A text, an empty object or array, a number, a word, or any other character. */
+    private static final Pattern TOKEN =
+            Pattern.compile(
+                    "\"(?:[^\"\\\\]++|\\\\.)*+\"|\\{\\s*+}|\\[\\s*+]|-?\\d[\\d.eE+-]*+|true|false|null|(\\S)");
 
     /** How a body is shown. */
     public enum Format {
@@ -136,7 +141,7 @@ public final class BodyView {
         return dump.toString();
     }
 
-    /** Only white space changes, so numbers keep their digits and members their order. */
+    /** Only white space changes. A JSON library would rewrite numbers and escapes, and drop repeated members. */
     private static Optional<String> indented(String text) {
         String start = text.stripLeading();
         try {
@@ -150,24 +155,23 @@ public final class BodyView {
         } catch (MqException e) {
             return Optional.empty();
         }
-        return compact(text).map(IndentedJson::of).filter(it -> it.length() <= 4 * MAX_SHOWN_BYTES);
-    }
-
-    /** Empty for what only the lenient dialect of the wire allows. */
-    private static Optional<String> compact(String json) {
-        StringBuilder compact = new StringBuilder(json.length());
-        boolean isInText = false;
-        boolean isEscaped = false;
-        for (int i = 0; i < json.length(); i++) {
-            char c = json.charAt(i);
-            if (isInText || c == '"' || JSON_OUTSIDE_OF_TEXTS.indexOf(c) >= 0) {
-                compact.append(c);
-                isInText ^= c == '"' && !isEscaped;
-                isEscaped = c == '\\' && !isEscaped;
-            } else if (!Character.isWhitespace(c)) {
-                return Optional.empty();
+        StringBuilder shown = new StringBuilder();
+        int depth = 0;
+        for (Matcher token = TOKEN.matcher(text); token.find(); ) {
+            String it = token.group();
+            switch (it) {
+                case "{", "[" -> shown.append(it).append('\n').append("\t".repeat(++depth));
+                case "}", "]" -> shown.append('\n').append("\t".repeat(--depth)).append(it);
+                case "," -> shown.append(",\n").append("\t".repeat(depth));
+                case ":" -> shown.append(": ");
+                default -> {
+                    if (token.group(1) != null) {
+                        return Optional.empty(); // only the lenient dialect of the wire allows it
+                    }
+                    shown.append(it.startsWith("\"") ? it : it.replaceAll("\\s", ""));
+                }
             }
         }
-        return Optional.of(compact.toString());
+        return Optional.of(shown.toString()).filter(it -> it.length() <= 4 * MAX_SHOWN_BYTES);
     }
 }

@@ -136,7 +136,7 @@ public final class SendPages {
             }
             if (!envelope.deliverAt().isBlank()) {
                 // An unescaped '+' in a URL arrives as a blank.
-                String time = envelope.deliverAt().replaceFirst("^ (?=\\d+[smhd]$)", "+");
+                String time = envelope.deliverAt().replaceFirst("^ (?=\\d+[a-z][a-z\\d]*$)", "+");
                 message.deliverAt(Instant.ofEpochMilli(call.ui().parseTime(time)));
             }
             envelope.property().forEach(message::property);

@@ -162,7 +162,7 @@ class DoctorTest {
         servers.disk("a").fillTo(84);
         patient.examined();
         patient.operate("updateBrokerConfig -c Cluster -k fileReservedTime -v 878400");
-        assertSays(patient.found(Kind.DISK_FILLING), "KiB an hour", "36600 days");
+        assertSays(patient.found(Kind.DISK_FILLING), "KiB an hour", "36600 d");
         servers.disk("a").fillTo(87);
         assertSays(patient.found(Kind.DISK_FULL), "87 % full", "deletes its oldest");
         servers.disk("a").fillTo(95);
@@ -298,7 +298,7 @@ class DoctorTest {
         Finding finding = patient.found(Kind.MISSING_SETTINGS);
 
         assertEquals(Severity.WARNING, finding.severity());
-        assertSays(finding, "Orders", "2 h", "24 h");
+        assertSays(finding, "Orders", "2 h", "1 d");
         patient.paste(finding);
         for (String address : List.of(a, b)) {
             TopicConfig topic =
@@ -591,7 +591,7 @@ class DoctorTest {
         assertSays(
                 Patient.of(diagnosis, Kind.MESSAGES_EXPIRING),
                 "late is 400 messages behind",
-                "70 h");
+                "2 d 22 h");
 
         patient.createTopic("Invoices", 1);
         patient.consume("late", "Invoices", "*"); // it no longer wants the backlog
