@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 
 /** Makes certificates (RFC 5280), signed with P-256 keys. Netty's generator takes seconds, and Bouncy Castle would slow every start. */
@@ -55,6 +56,8 @@ public final class Certificates {
                             Der.sequence(
                                     Der.oid("2b06010505070301"), Der.oid("2b06010505070302"))));
 
+    private static final Pattern HOST_NAME =
+            Pattern.compile("(?![\\d.]+$)\\w[\\w-]*(\\.\\w[\\w-]*)*");
     private static final int MAX_COMMON_NAME = 64;
     private static final int VERSION_FIELD = 0xa0;
     private static final int EXTENSIONS_FIELD = 0xa3;
@@ -111,6 +114,12 @@ public final class Certificates {
      * @param hosts names and addresses; the first is also the certificate's subject
      */
     public static CertifiedKey newServer(CertifiedKey authority, List<String> hosts, int days) {
+        for (String host : hosts) {
+            if (!HOST_NAME.matcher(host).matches()
+                    && NetUtil.createByteArrayFromIpAddressString(host) == null) {
+                throw new TlsException("'" + host + "' can't be the name in a certificate");
+            }
+        }
         KeyPair keys = newKeys();
         List<Der> extensions = new ArrayList<>(OF_SERVER);
         extensions.add(alternativeNames(hosts));
@@ -177,10 +186,6 @@ public final class Certificates {
         List<Der> names = new ArrayList<>();
         for (String host : hosts) {
             byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
-            if (address == null
-                    && (host.matches("[\\d.]+") || !host.matches("\\w[\\w-]*(\\.\\w[\\w-]*)*"))) {
-                throw new TlsException("'" + host + "' can't be the name in a certificate");
-            }
             names.add(
                     address == null
                             ? new Der(DNS_NAME, host.getBytes(US_ASCII))
