@@ -12,8 +12,6 @@ import java.util.concurrent.TimeUnit;
 /** Settings of delayed messages, with RocketMQ's names and defaults. */
 public final class DelayKeys {
     private static final int MOST_LEVELS = 1000;
-    private static final Duration LONGEST =
-            Duration.ofDays(999_999_999); // a due time must fit a long
 
     public static final ConfigKey MESSAGE_DELAY_LEVEL =
             ConfigKey.string("messageDelayLevel")
@@ -65,14 +63,8 @@ public final class DelayKeys {
     }
 
     private static Optional<List<Duration>> parse(String text) {
-        List<String> words = List.of(text.strip().split("\\s+"));
-        List<Duration> levels =
-                words.stream()
-                        .flatMap(it -> Durations.parse(it).stream())
-                        .filter(it -> !it.isNegative() && it.compareTo(LONGEST) <= 0)
-                        .toList();
-        return Optional.of(levels)
-                .filter(it -> it.size() == words.size() && it.size() <= MOST_LEVELS);
+        return Durations.delays(List.of(text.strip().split("\\s+")))
+                .filter(it -> it.size() <= MOST_LEVELS);
     }
 
     private static Optional<String> problemWithLevels(String text) {

@@ -39,6 +39,16 @@ public final class Durations {
         }
     }
 
+    /** Empty if one of the words is no delay: negative, or so long that its due time would overflow. */
+    public static Optional<List<Duration>> delays(List<String> words) {
+        List<Duration> delays =
+                words.stream()
+                        .flatMap(it -> parse(it).stream())
+                        .filter(it -> !it.isNegative() && it.toDays() <= 999_999_999)
+                        .toList();
+        return Optional.of(delays).filter(it -> it.size() == words.size());
+    }
+
     /** Whether {@link #parse} refuses the text only for its size. */
     static boolean isTooLong(String text) {
         return FORM.matcher(text).matches() && parse(text).isEmpty();

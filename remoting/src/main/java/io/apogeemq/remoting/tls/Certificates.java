@@ -8,9 +8,6 @@ import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.MessageDigest;
-import java.security.PrivateKey;
-import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.CertificateFactory;
@@ -42,19 +39,15 @@ public final class Certificates {
     private static final String KEY_ID = "551d0e";
     private static final String ISSUER_KEY_ID = "551d23";
 
-    /** Critical: an authority without intermediates, whose key signs certificates and revocation lists. */
-    private static final List<Der> OF_AUTHORITY =
-            List.of(critical("551d13", "30060101ff020100"), critical("551d0f", "03020106"));
-
-    /** No authority, a key that signs, and the purposes serverAuth and clientAuth. */
-    private static final List<Der> OF_SERVER =
-            List.of(
-                    critical("551d13", "3000"),
-                    critical("551d0f", "03020780"),
-                    extension(
-                            "551d25",
-                            Der.sequence(
-                                    Der.oid("2b06010505070301"), Der.oid("2b06010505070302"))));
+    // What a key may do, as basicConstraints, keyUsage and extKeyUsage.
+    private static final Der IS_ONLY_AUTHORITY = critical("551d13", "30060101ff020100");
+    private static final Der IS_NO_AUTHORITY = critical("551d13", "3000");
+    private static final Der SIGNS_CERTIFICATES = critical("551d0f", "03020106");
+    private static final Der SIGNS_HANDSHAKES = critical("551d0f", "03020780");
+    private static final Der SERVER_AND_CLIENT =
+            extension(
+                    "551d25",
+                    Der.sequence(Der.oid("2b06010505070301"), Der.oid("2b06010505070302")));
 
     private static final Pattern HOST_NAME =
             Pattern.compile("(?![\\d.]+$)\\w[\\w-]*(\\.\\w[\\w-]*)*");
@@ -64,48 +57,42 @@ public final class Certificates {
     private static final int SERIAL_BITS = 120;
     private static final int FIRST_LONG_YEAR = 2050;
     private static final Duration CLOCK_SKEW = Duration.ofDays(1);
-    private static final Duration GENERATED_LIFE = Duration.ofDays(3650);
+    private static final int GENERATED_DAYS = 3650;
 
-    /** A name with a public key. */
-    record Subject(X500Principal name, PublicKey key) {}
+    /** A name with its keys. Those of an issuer are on P-256. */
+    record Party(X500Principal name, KeyPair keys) {
+        static Party named(String commonName, KeyPair keys) {
+            return new Party(new X500Principal("CN=" + commonName), keys);
+        }
 
-    /** A name with a private key on P-256. */
-    record Issuer(X500Principal name, PrivateKey key) {}
+        private static Party of(CertifiedKey it) {
+            var keys = new KeyPair(it.certificate().getPublicKey(), it.key());
+            return new Party(it.certificate().getSubjectX500Principal(), keys);
+        }
+    }
 
     private Certificates() {}
 
     /** A new key with a self-signed certificate for localhost. */
-    static Identity generate() throws GeneralSecurityException {
-        KeyPair keys = newKeys();
-        Instant now = Instant.now();
-        X509Certificate certificate =
-                issue(
-                        new Subject(GENERATED_NAME, keys.getPublic()),
-                        new Issuer(GENERATED_NAME, keys.getPrivate()),
-                        now.minus(CLOCK_SKEW),
-                        now.plus(GENERATED_LIFE),
-                        List.of(alternativeNames(List.of("localhost", "127.0.0.1"))));
-        return new Identity(keys.getPrivate(), List.of(certificate));
+    static Identity generate() {
+        var self = new Party(GENERATED_NAME, newKeys());
+        Der names = alternativeNames(List.of("localhost", "127.0.0.1"));
+        CertifiedKey made = certify(self, self, GENERATED_DAYS, names);
+        return new Identity(made.key(), made.chain());
     }
 
     /** A new key that has signed itself as an authority. */
     public static CertifiedKey newAuthority(String commonName, int days) {
-        KeyPair keys = newKeys();
-        var subject = new Subject(new X500Principal("CN=" + commonName), keys.getPublic());
-        return authority(subject, keys.getPrivate(), keyId(keys.getPublic()), days);
+        Party self = Party.named(commonName, newKeys());
+        Der id = extension(KEY_ID, keyId(self));
+        return certify(self, self, days, IS_ONLY_AUTHORITY, SIGNS_CERTIFICATES, id);
     }
 
     /** The same name and key with a later end, so that the certificates which it has signed stay valid. */
     public static CertifiedKey extend(CertifiedKey authority, int days) {
-        X509Certificate old = authority.certificate();
-        var subject = new Subject(old.getSubjectX500Principal(), old.getPublicKey());
-        return authority(subject, authority.key(), keyId(old), days);
-    }
-
-    private static CertifiedKey authority(Subject subject, PrivateKey key, Der keyId, int days) {
-        List<Der> extensions = new ArrayList<>(OF_AUTHORITY);
-        extensions.add(extension(KEY_ID, keyId));
-        return certified(key, subject, new Issuer(subject.name(), key), days, extensions);
+        Party self = Party.of(authority);
+        Der id = extension(KEY_ID, keyId(authority));
+        return certify(self, self, days, IS_ONLY_AUTHORITY, SIGNS_CERTIFICATES, id);
     }
 
     /**
@@ -120,51 +107,42 @@ public final class Certificates {
                 throw new TlsException("'" + host + "' can't be the name in a certificate");
             }
         }
-        KeyPair keys = newKeys();
-        List<Der> extensions = new ArrayList<>(OF_SERVER);
-        extensions.add(alternativeNames(hosts));
-        extensions.add(extension(KEY_ID, keyId(keys.getPublic())));
-        // Python's default context refuses a certificate without it.
-        extensions.add(
-                extension(
-                        ISSUER_KEY_ID,
-                        Der.sequence(new Der(0x80, keyId(authority.certificate()).content()))));
         String name = hosts.get(0).substring(0, Math.min(hosts.get(0).length(), MAX_COMMON_NAME));
-        return certified(
-                keys.getPrivate(),
-                new Subject(new X500Principal("CN=" + name), keys.getPublic()),
-                new Issuer(authority.certificate().getSubjectX500Principal(), authority.key()),
+        Party server = Party.named(name, newKeys());
+        Der issuerId = Der.sequence(new Der(0x80, keyId(authority).content()));
+        return certify(
+                server,
+                Party.of(authority),
                 days,
-                extensions);
+                IS_NO_AUTHORITY,
+                SIGNS_HANDSHAKES,
+                SERVER_AND_CLIENT,
+                alternativeNames(hosts),
+                extension(KEY_ID, keyId(server)),
+                extension(ISSUER_KEY_ID, issuerId));
     }
 
-    private static CertifiedKey certified(
-            PrivateKey key, Subject subject, Issuer issuer, int days, List<Der> extensions) {
-        Instant now = Instant.now();
-        Instant end = now.plus(Duration.ofDays(days));
+    private static CertifiedKey certify(Party subject, Party issuer, int days, Der... extensions) {
+        Instant start = Instant.now().minus(CLOCK_SKEW);
+        Instant end = Instant.now().plus(Duration.ofDays(days));
         try {
-            return new CertifiedKey(
-                    key, List.of(issue(subject, issuer, now.minus(CLOCK_SKEW), end, extensions)));
+            X509Certificate certificate = issue(subject, issuer, start, end, extensions);
+            return new CertifiedKey(subject.keys().getPrivate(), List.of(certificate));
         } catch (GeneralSecurityException e) {
-            throw failed(e);
+            throw new TlsException("'" + issuer.name() + "' can't sign with its key: " + e, e);
         }
     }
 
     /** OpenSSL finds an issuer by this, so an authority keeps the one that it has. */
-    private static Der keyId(X509Certificate certificate) {
-        byte[] value = certificate.getExtensionValue("2.5.29.14");
-        return value == null
-                ? keyId(certificate.getPublicKey())
-                : Der.parse(Der.parse(value).content());
+    private static Der keyId(CertifiedKey authority) {
+        byte[] value = authority.certificate().getExtensionValue("2.5.29.14");
+        return value == null ? keyId(Party.of(authority)) : Der.parse(Der.parse(value).content());
     }
 
-    private static Der keyId(PublicKey key) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
-            return new Der(Der.OCTET_STRING, Arrays.copyOf(hash, 20));
-        } catch (GeneralSecurityException e) {
-            throw failed(e);
-        }
+    /** Any value that is unique to the key will do, and the end of a public key is random. */
+    private static Der keyId(Party party) {
+        byte[] key = party.keys().getPublic().getEncoded();
+        return new Der(Der.OCTET_STRING, Arrays.copyOfRange(key, key.length - 20, key.length));
     }
 
     static boolean isGenerated(X509Certificate certificate) {
@@ -177,7 +155,7 @@ public final class Certificates {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw failed(e);
+            throw new TlsException("this Java can't make keys on P-256: " + e, e);
         }
     }
 
@@ -206,11 +184,7 @@ public final class Certificates {
     }
 
     static X509Certificate issue(
-            Subject subject,
-            Issuer issuer,
-            Instant notBefore,
-            Instant notAfter,
-            List<Der> extensions)
+            Party subject, Party issuer, Instant notBefore, Instant notAfter, Der... extensions)
             throws GeneralSecurityException {
         Der algorithm = Der.sequence(Der.oid(ECDSA_WITH_SHA256));
         Der content =
@@ -223,10 +197,10 @@ public final class Certificates {
                         Der.parse(issuer.name().getEncoded()),
                         Der.sequence(time(notBefore), time(notAfter)),
                         Der.parse(subject.name().getEncoded()),
-                        Der.parse(subject.key().getEncoded()),
-                        Der.of(EXTENSIONS_FIELD, Der.sequence(extensions.toArray(Der[]::new))));
+                        Der.parse(subject.keys().getPublic().getEncoded()),
+                        Der.of(EXTENSIONS_FIELD, Der.sequence(extensions)));
         Signature signature = Signature.getInstance("SHA256withECDSA");
-        signature.initSign(issuer.key());
+        signature.initSign(issuer.keys().getPrivate());
         signature.update(content.encoded());
         byte[] signed = signature.sign();
         byte[] bits = new byte[1 + signed.length]; // begins with the number of unused bits
@@ -235,11 +209,6 @@ public final class Certificates {
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509")
                         .generateCertificate(new ByteArrayInputStream(der));
-    }
-
-    private static TlsException failed(GeneralSecurityException e) {
-        return new TlsException(
-                "no certificate can be made (" + e.getMessage() + "); you can bring your own", e);
     }
 
     private static Der time(Instant instant) {

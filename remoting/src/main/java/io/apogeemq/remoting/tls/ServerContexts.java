@@ -91,7 +91,7 @@ final class ServerContexts {
         return new Served(built, expires);
     }
 
-    private Identity identity(Map<Path, PemFile> files) throws GeneralSecurityException {
+    private Identity identity(Map<Path, PemFile> files) {
         if (settings.keys().isEmpty()) {
             return Certificates.generate();
         }

@@ -1,7 +1,6 @@
 package io.apogeemq.remoting.tls;
 
-import io.apogeemq.remoting.tls.Certificates.Issuer;
-import io.apogeemq.remoting.tls.Certificates.Subject;
+import io.apogeemq.remoting.tls.Certificates.Party;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +12,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import javax.security.auth.x500.X500Principal;
 
 /** A certificate authority that writes PEM files into a test's folder. */
 public final class TestAuthority {
@@ -29,7 +27,7 @@ public final class TestAuthority {
             Der.sequence(Der.oid("551d13"), Der.of(Der.OCTET_STRING, Der.sequence()));
 
     private final Path folder;
-    private final Issuer issuer;
+    private final Party issuer;
     private final Path certificate;
     private final String chain; // what its subjects present behind their own certificate
 
@@ -41,8 +39,8 @@ public final class TestAuthority {
     private TestAuthority(Path folder, String name, TestAuthority parent) {
         this.folder = folder;
         KeyPair keys = newKeys("EC");
-        this.issuer = new Issuer(new X500Principal("CN=" + name), keys.getPrivate());
-        Issuer signer = parent == null ? issuer : parent.issuer;
+        this.issuer = Party.named(name, keys);
+        Party signer = parent == null ? issuer : parent.issuer;
         String own = sign(signer, name, keys, Instant.now().plus(LIFE), IS_AUTHORITY);
         this.certificate = write(folder.resolve(name + ".pem"), own);
         this.chain = parent == null ? "" : own + parent.chain;
@@ -101,13 +99,13 @@ public final class TestAuthority {
     }
 
     private static String sign(
-            Issuer signer, String name, KeyPair keys, Instant notAfter, Der extension) {
+            Party signer, String name, KeyPair keys, Instant notAfter, Der extension) {
         try {
-            var subject = new Subject(new X500Principal("CN=" + name), keys.getPublic());
+            var subject = Party.named(name, keys);
             Instant notBefore = Instant.now().minus(LIFE);
             return pem(
                     "CERTIFICATE",
-                    Certificates.issue(subject, signer, notBefore, notAfter, List.of(extension))
+                    Certificates.issue(subject, signer, notBefore, notAfter, extension)
                             .getEncoded());
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);

@@ -15,9 +15,6 @@ final class RetryPolicyText {
                     "default, delays like '500ms 10s 5m', or 'exponential 5s 2h 2'",
                     RetryPolicyText::parse);
 
-    private static final Duration LONGEST =
-            Duration.ofDays(999_999_999); // a due time must fit a long
-
     private RetryPolicyText() {}
 
     static String of(GroupRetryPolicy policy) {
@@ -57,12 +54,6 @@ final class RetryPolicyText {
     }
 
     private static Optional<List<Long>> millis(List<String> words) {
-        List<Long> delays =
-                words.stream()
-                        .flatMap(it -> Durations.parse(it).stream())
-                        .filter(it -> !it.isNegative() && it.compareTo(LONGEST) <= 0)
-                        .map(Duration::toMillis)
-                        .toList();
-        return delays.size() == words.size() ? Optional.of(delays) : Optional.empty();
+        return Durations.delays(words).map(it -> it.stream().map(Duration::toMillis).toList());
     }
 }
