@@ -2,7 +2,7 @@ package io.apogeemq.broker.config;
 
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigValues;
-import io.apogeemq.common.config.Durations;
+import io.apogeemq.common.config.DurationText;
 import io.apogeemq.store.timer.TimerConfig;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class DelayKeys {
     }
 
     private static Optional<List<Duration>> parse(String text) {
-        return Durations.delays(List.of(text.strip().split("\\s+")))
+        return DurationText.delays(List.of(text.strip().split("\\s+")))
                 .filter(it -> it.size() <= MOST_LEVELS);
     }
 

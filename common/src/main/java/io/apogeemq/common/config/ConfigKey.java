@@ -191,7 +191,7 @@ public final class ConfigKey {
                     case ADDRESSES -> ConfigText.addresses(text).isPresent();
                 };
         if (type == ConfigType.DURATION
-                && Durations.isTooLong(ConfigText.withUnit(text, plainUnit))) {
+                && DurationText.isTooLong(ConfigText.withUnit(text, plainUnit))) {
             return Optional.of(
                     "the duration is too long to count in milliseconds; write a shorter one");
         }
@@ -224,7 +224,7 @@ public final class ConfigKey {
                 // Servers of 0.9.0 read this from the files and tables that we save, and know no
                 // sums.
                 yield type == ConfigType.DURATION && text.matches("\\+.*|.*\\p{L}\\p{Nd}.*")
-                        ? ConfigText.duration(text, plainUnit).map(Durations::exact).orElse(text)
+                        ? ConfigText.duration(text, plainUnit).map(DurationText::exact).orElse(text)
                         : text;
             }
             case BOOL -> ConfigText.bool(text).map(String::valueOf).orElse(text);

@@ -44,15 +44,15 @@ final class ConfigText {
         return text.equalsIgnoreCase("false") ? Optional.of(false) : Optional.empty();
     }
 
-    /** What {@link Durations} reads, also in capitals, or a number of the plain unit. */
+    /** What {@link DurationText} reads, also in capitals, or a number of the plain unit. */
     static Optional<Duration> duration(String text, TimeUnit plainUnit) {
-        return Durations.parse(withUnit(text, plainUnit));
+        return DurationText.parse(withUnit(text, plainUnit));
     }
 
     static String withUnit(String text, TimeUnit plainUnit) {
         String lower = text.trim().toLowerCase(Locale.ROOT);
         return lower.matches("-?\\p{Nd}+")
-                ? lower + Durations.exact(plainUnit.toChronoUnit().getDuration()).substring(1)
+                ? lower + DurationText.exact(plainUnit.toChronoUnit().getDuration()).substring(1)
                 : lower;
     }
 

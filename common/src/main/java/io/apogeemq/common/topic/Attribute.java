@@ -1,6 +1,6 @@
 package io.apogeemq.common.topic;
 
-import io.apogeemq.common.config.Durations;
+import io.apogeemq.common.config.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -41,13 +41,13 @@ public record Attribute<T>(
             return new Values<>(
                     "a duration from 1s to " + maxDays + "d, such as 30s, 10m or 2h",
                     text ->
-                            Durations.parse(text)
+                            DurationText.parse(text)
                                     .filter(it -> it.toSeconds() > 0)
                                     .filter(it -> it.compareTo(Duration.ofDays(maxDays)) <= 0)
                                     .filter(
                                             it ->
                                                     STORED_DURATION
-                                                            .matcher(Durations.exact(it))
+                                                            .matcher(DurationText.exact(it))
                                                             .matches()));
         }
 
@@ -85,7 +85,7 @@ public record Attribute<T>(
     public String stored(String text) {
         return parse(text).orElse(null) instanceof Duration time
                         && !STORED_DURATION.matcher(text).matches()
-                ? Durations.exact(time)
+                ? DurationText.exact(time)
                 : text;
     }
 

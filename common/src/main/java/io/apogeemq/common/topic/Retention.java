@@ -1,6 +1,6 @@
 package io.apogeemq.common.topic;
 
-import io.apogeemq.common.config.Durations;
+import io.apogeemq.common.config.DurationText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public final class Retention {
 
     /** The value of the attribute for a duration, in whole seconds. */
     public static String text(Duration retention) {
-        return Durations.exact(retention.truncatedTo(ChronoUnit.SECONDS));
+        return DurationText.exact(retention.truncatedTo(ChronoUnit.SECONDS));
     }
 
     /** Whether the topic keeps messages for longer than the log does, which needs an archive. */

@@ -1,7 +1,7 @@
 package io.apogeemq.admin.finding;
 
 import io.apogeemq.common.config.ByteSize;
-import io.apogeemq.common.config.Durations;
+import io.apogeemq.common.config.DurationText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -76,7 +76,7 @@ final class Sentences {
                 case COUNT -> String.format(Locale.ROOT, "%,d", amount.value());
                 case POSITION -> Long.toString(amount.value());
                 case MILLIS ->
-                        Durations.rounded(
+                        DurationText.rounded(
                                 Duration.ofSeconds(amount.value() / 1000),
                                 unit -> text("time." + unit));
                 case BYTES -> ByteSize.rounded(amount.value());

@@ -1,6 +1,6 @@
 package io.apogeemq.admin.group;
 
-import io.apogeemq.common.config.Durations;
+import io.apogeemq.common.config.DurationText;
 import io.apogeemq.remoting.json.JsonOut;
 import io.apogeemq.remoting.protocol.lag.Lag;
 import io.apogeemq.remoting.protocol.lag.LagReport;
@@ -29,7 +29,7 @@ final class LagText {
             return "never";
         }
         Duration time = Duration.ofMillis(millis.getAsLong()).truncatedTo(ChronoUnit.SECONDS);
-        return Durations.rounded(time, unit -> unit.substring(0, 1)).replace(" ", "");
+        return DurationText.rounded(time, unit -> unit.substring(0, 1)).replace(" ", "");
     }
 
     /** Leaves out what is unknown, and times that never come. */

@@ -1,6 +1,6 @@
 package io.apogeemq.admin.growth;
 
-import io.apogeemq.common.config.Durations;
+import io.apogeemq.common.config.DurationText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
@@ -36,7 +36,7 @@ final class TimeLeft {
 
     /** Rounded up to a second, so that no wait reads as none. */
     static String words(Duration time) {
-        return Durations.rounded(
+        return DurationText.rounded(
                 time.plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS), unit -> unit);
     }
 }

@@ -1,6 +1,6 @@
 package io.apogeemq.admin.metadata;
 
-import io.apogeemq.common.config.Durations;
+import io.apogeemq.common.config.DurationText;
 import io.apogeemq.common.group.GroupRetryPolicy;
 import io.apogeemq.common.topic.Attribute.Values;
 import java.time.Duration;
@@ -33,7 +33,7 @@ final class RetryPolicyText {
     }
 
     private static String text(long millis) {
-        return Durations.exact(Duration.ofMillis(millis));
+        return DurationText.exact(Duration.ofMillis(millis));
     }
 
     private static Optional<GroupRetryPolicy> parse(String text) {
@@ -54,6 +54,6 @@ final class RetryPolicyText {
     }
 
     private static Optional<List<Long>> millis(List<String> words) {
-        return Durations.delays(words).map(it -> it.stream().map(Duration::toMillis).toList());
+        return DurationText.delays(words).map(it -> it.stream().map(Duration::toMillis).toList());
     }
 }

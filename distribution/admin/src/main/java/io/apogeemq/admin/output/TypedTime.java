@@ -1,6 +1,6 @@
 package io.apogeemq.admin.output;
 
-import io.apogeemq.common.config.Durations;
+import io.apogeemq.common.config.DurationText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -88,7 +88,7 @@ public final class TypedTime {
                         : OptionalLong.empty();
             }
             Optional<Duration> distance =
-                    text.matches("[+-].*") ? Durations.parse(text) : Optional.empty();
+                    text.matches("[+-].*") ? DurationText.parse(text) : Optional.empty();
             long millis =
                     distance.isPresent()
                             ? Math.addExact(nowMillis, distance.get().toMillis())

@@ -3,7 +3,7 @@ package io.apogeemq.console.frame;
 import io.apogeemq.admin.output.TimeText;
 import io.apogeemq.admin.output.TypedTime;
 import io.apogeemq.common.config.ByteSize;
-import io.apogeemq.common.config.Durations;
+import io.apogeemq.common.config.DurationText;
 import io.apogeemq.http.HttpError;
 import java.text.NumberFormat;
 import java.time.Duration;
@@ -93,7 +93,8 @@ public final class Ui {
 
     /** In its one or two largest units, such as {@code 3 h 5 min}. */
     public String duration(long millis) {
-        return Durations.rounded(Duration.ofMillis(Math.max(0, millis)), unit -> t("time." + unit));
+        return DurationText.rounded(
+                Duration.ofMillis(Math.max(0, millis)), unit -> t("time." + unit));
     }
 
     /** A time that was configured, such as {@code 3 d}. */

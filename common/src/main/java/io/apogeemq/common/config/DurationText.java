@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Durations as people write and read them. */
-public final class Durations {
+public final class DurationText {
     private static final List<String> UNITS = List.of("d", "h", "m", "s", "ms");
     private static final long[] MILLIS = {86_400_000, 3_600_000, 60_000, 1000, 1};
 
@@ -17,7 +17,7 @@ public final class Durations {
 
     private static final Pattern FORM = Pattern.compile("[+-]?(?:" + PART + ")++");
 
-    private Durations() {}
+    private DurationText() {}
 
     /**
      * Reads {@code 500ms}, {@code 30s}, {@code 5m}, {@code 5 min}, {@code 2h}, {@code 3d} and sums such

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class DurationsTest {
+class DurationTextTest {
     private static final List<String> UNITS = List.of("ms", "s", "m", "min", "h", "d");
     private static final long[] MILLIS = {1, 1000, 60_000, 60_000, 3_600_000, 86_400_000};
 
@@ -41,10 +41,11 @@ class DurationsTest {
             Duration time =
                     Duration.ofMillis(sign.equals("-") ? -sum.longValue() : sum.longValue());
 
-            assertEquals(fits ? Optional.of(time) : Optional.empty(), Durations.parse(text), text);
-            assertEquals(!fits, Durations.isTooLong(text), text);
+            assertEquals(
+                    fits ? Optional.of(time) : Optional.empty(), DurationText.parse(text), text);
+            assertEquals(!fits, DurationText.isTooLong(text), text);
             if (fits) {
-                assertEquals(Optional.of(time), Durations.parse(Durations.exact(time)), text);
+                assertEquals(Optional.of(time), DurationText.parse(DurationText.exact(time)), text);
             }
         }
     }
@@ -55,8 +56,8 @@ class DurationsTest {
                 "", "5", "h", "6M", "1.5h", "1h 30m", "1h30", "1h-5m", "1w", "5mins", "PT5S"
             })
     void refusesWhatItWouldHaveToGuess(String text) {
-        assertEquals(Optional.empty(), Durations.parse(text));
-        assertFalse(Durations.isTooLong(text));
+        assertEquals(Optional.empty(), DurationText.parse(text));
+        assertFalse(DurationText.isTooLong(text));
     }
 
     @Test
@@ -101,7 +102,7 @@ class DurationsTest {
         "PT72H, 3d, 3 d"
     })
     void prints(Duration time, String exact, String rounded) {
-        assertEquals(exact, Durations.exact(time));
-        assertEquals(rounded, Durations.rounded(time, unit -> unit));
+        assertEquals(exact, DurationText.exact(time));
+        assertEquals(rounded, DurationText.rounded(time, unit -> unit));
     }
 }
