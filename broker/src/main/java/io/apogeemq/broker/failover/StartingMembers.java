@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,11 +75,7 @@ public final class StartingMembers {
                 controller.call(
                         RequestCode.CONTROLLER_GET_SYNC_STATE_DATA, CommandHeader.EMPTY, names);
         return SyncStateData.fromJson(answer.body()).replicasInfoTable().values().stream()
-                .flatMap(
-                        it ->
-                                Stream.concat(
-                                        it.inSyncReplicas().stream(),
-                                        it.notInSyncReplicas().stream()))
+                .flatMap(SyncStateData.Group::members)
                 .filter(it -> !it.brokerAddress().isEmpty())
                 .toList();
     }

@@ -8,7 +8,6 @@ import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.protocol.inspect.PlanProgress.Stage;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -253,9 +252,7 @@ record Steps(Plan plan, Set<String> voters, Map<String, Group> sets, Map<String,
     }
 
     private Stream<Replica> registered(ReplicaSet set) {
-        return Stream.ofNullable(sets.get(set.brokerName()))
-                .flatMap(it -> Stream.of(it.inSyncReplicas(), it.notInSyncReplicas()))
-                .flatMap(List::stream);
+        return Stream.ofNullable(sets.get(set.brokerName())).flatMap(Group::members);
     }
 
     private static String nodeOf(Replica member) {

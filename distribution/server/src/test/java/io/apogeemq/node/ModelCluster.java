@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.node.ClusterPlan.ReplicaSet;
+import io.apogeemq.remoting.protocol.controller.Electability;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Replica;
@@ -83,7 +84,8 @@ final class ModelCluster {
                                                 set,
                                                 node.hashCode(),
                                                 node + ":1",
-                                                !dead.contains(node))));
+                                                !dead.contains(node),
+                                                Electability.UNKNOWN)));
         long master = current.isEmpty() ? -1 : current.get(0).brokerId();
         return new Group(master, "", 1, ElectionReason.UNKNOWN, 1, current, behind, "");
     }

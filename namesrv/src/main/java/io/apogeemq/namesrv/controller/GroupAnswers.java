@@ -2,6 +2,7 @@ package io.apogeemq.namesrv.controller;
 
 import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.remoting.protocol.controller.ElectMasterResponseBody;
+import io.apogeemq.remoting.protocol.controller.Electability;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.StoreHistoryHeader;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
@@ -56,7 +57,10 @@ final class GroupAnswers {
                 .orElse(new StoreHistoryHeader(generation, 0, 0));
     }
 
-    /** While the master runs, members that are merely eligible are not shown as in sync. */
+    /**
+     * A running slave is shown as in sync only if it can lead, and is not merely eligible while the master
+     * runs. Members of the set that are down stay listed, since an election may wait for them.
+     */
     static SyncStateData.Group replicas(
             BrokerGroup group, Heartbeats heartbeats, String returnsTo) {
         Set<Long> eligible =
@@ -68,13 +72,14 @@ final class GroupAnswers {
         List<SyncStateData.Replica> inSync = new ArrayList<>();
         List<SyncStateData.Replica> others = new ArrayList<>();
         for (long id : group.members().keySet()) {
-            (group.inSync().contains(id) && !eligible.contains(id) ? inSync : others)
+            Electability electability = heartbeats.electability(group, id);
+            boolean isAlive = electability != Electability.DOWN;
+            boolean isHeldBack = isAlive && id != group.master() && electability.isRuledOut();
+            boolean isInSync = group.inSync().contains(id) && !eligible.contains(id) && !isHeldBack;
+            (isInSync ? inSync : others)
                     .add(
                             new SyncStateData.Replica(
-                                    group.name(),
-                                    id,
-                                    group.address(id),
-                                    heartbeats.isAlive(group.name(), id)));
+                                    group.name(), id, group.address(id), isAlive, electability));
         }
         return new SyncStateData.Group(
                 group.master(),

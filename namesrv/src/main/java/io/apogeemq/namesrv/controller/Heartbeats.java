@@ -5,6 +5,7 @@ import io.apogeemq.namesrv.controller.model.BrokerGroup;
 import io.apogeemq.namesrv.controller.model.ControllerState;
 import io.apogeemq.namesrv.controller.model.LiveMember;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
+import io.apogeemq.remoting.protocol.controller.Electability;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import io.apogeemq.remoting.transport.Connection;
 import java.time.Duration;
@@ -189,6 +190,27 @@ final class Heartbeats {
         ready.removeIf(
                 id -> report(group.name(), id).filter(it -> !canJoin(it, group)).isPresent());
         return ready;
+    }
+
+    /** Whether this member could win an election now. */
+    Electability electability(BrokerGroup group, long id) {
+        if (!isAlive(group.name(), id)) {
+            return Electability.DOWN;
+        }
+        if (!group.inSync().contains(id)) {
+            return Electability.NOT_IN_SYNC;
+        }
+        LiveMember report = report(group.name(), id).orElse(null);
+        if (report == null || report.condition() == LiveMember.Condition.RECOVERING) {
+            return Electability.CATCHING_UP;
+        }
+        if (report.condition() == LiveMember.Condition.LEAVING) {
+            return Electability.LEAVING;
+        }
+        boolean mustFollow = id != group.master() && isAlive(group.name(), group.master());
+        return mustFollow && !canJoin(report, group)
+                ? Electability.CATCHING_UP
+                : Electability.ELECTABLE;
     }
 
     /** A broker of ours learns that it has to catch up when it begins to follow: older reports don't count. */

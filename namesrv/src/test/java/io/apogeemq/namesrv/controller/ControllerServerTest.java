@@ -1,5 +1,6 @@
 package io.apogeemq.namesrv.controller;
 
+import static io.apogeemq.common.Deadlines.awaitServers;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -14,6 +15,7 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.controller.CleanBrokerDataRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
+import io.apogeemq.remoting.protocol.controller.Electability;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.PlanChange;
@@ -246,20 +248,55 @@ class ControllerServerTest {
         assertEquals(ResponseCode.CONTROLLER_INVALID_CLEAN_BROKER_METADATA, clean("1", false));
         assertEquals(ResponseCode.CONTROLLER_INVALID_CLEAN_BROKER_METADATA, clean("x", true));
         assertEquals(ResponseCode.SUCCESS, clean("1", true));
-        SyncStateData data =
-                SyncStateData.fromJson(
-                        two.send(
-                                        RequestCode.CONTROLLER_GET_SYNC_STATE_DATA,
-                                        CommandHeader.EMPTY,
-                                        "[\"a\",\"b\"]".getBytes(StandardCharsets.UTF_8))
-                                .body());
+        SyncStateData data = groups(two);
         SyncStateData.Group group = data.replicasInfoTable().get("a");
         assertEquals(1, data.replicasInfoTable().size());
         assertEquals(
-                List.of(new SyncStateData.Replica("a", 2, two.address(), true)),
+                List.of(
+                        new SyncStateData.Replica(
+                                "a", 2, two.address(), true, Electability.ELECTABLE)),
                 group.inSyncReplicas());
         assertEquals(List.of(), group.notInSyncReplicas());
         assertEquals(ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED, one.register().code());
+    }
+
+    private static SyncStateData groups(FakeBroker asking) {
+        byte[] names = "[\"a\",\"b\"]".getBytes(StandardCharsets.UTF_8);
+        return SyncStateData.fromJson(
+                asking.send(RequestCode.CONTROLLER_GET_SYNC_STATE_DATA, CommandHeader.EMPTY, names)
+                        .body());
+    }
+
+    @Test
+    void aRunningSlaveIsListedAsInSyncOnlyIfItCanLead() {
+        startTwoInSync(1, false);
+        FakeBroker two = brokers.get(1);
+        assertListed(2, Electability.ELECTABLE, true);
+
+        two.register(); // it has restarted, and has not told about its store yet
+        assertListed(2, Electability.CATCHING_UP, false);
+        two.heartbeat(0, 0, LONG); // it has not compared its log with the master's yet
+        assertListed(2, Electability.CATCHING_UP, false);
+        for (Condition lacking : List.of(Condition.RECOVERING, Condition.OUTDATED)) {
+            two.heartbeat(1, 0, LONG, lacking);
+            assertListed(2, Electability.CATCHING_UP, false);
+        }
+        two.heartbeat(1, 0, LONG, Condition.LEAVING);
+        assertListed(2, Electability.LEAVING, false);
+        two.heartbeat(1, 0, LONG);
+        assertListed(2, Electability.ELECTABLE, true);
+
+        newBroker().heartbeat(1, 0, LONG);
+        assertListed(3, Electability.NOT_IN_SYNC, false);
+        two.disconnect();
+        awaitServers().untilAsserted(() -> assertListed(2, Electability.DOWN, true));
+    }
+
+    private void assertListed(long id, Electability electability, boolean isInSync) {
+        SyncStateData.Group group = groups(brokers.get(0)).replicasInfoTable().get("a");
+        var member = group.members().filter(it -> it.brokerId() == id).findAny().orElseThrow();
+        assertEquals(electability, member.electability());
+        assertEquals(isInSync, group.inSyncReplicas().contains(member), group::toString);
     }
 
     private int clean(String ids, boolean evenLive) {

@@ -145,11 +145,7 @@ final class Bundle implements AutoCloseable {
                 found.controllers().stream()
                         .flatMap(it -> it.elections().answer().stream())
                         .flatMap(it -> it.replicasInfoTable().values().stream())
-                        .flatMap(
-                                it ->
-                                        Stream.concat(
-                                                it.inSyncReplicas().stream(),
-                                                it.notInSyncReplicas().stream()))
+                        .flatMap(SyncStateData.Group::members)
                         .map(SyncStateData.Replica::brokerAddress);
         for (String address : Stream.concat(lost, members).distinct().sorted().toList()) {
             if (!registered.contains(address)) {

@@ -77,6 +77,15 @@ public final class InSyncSets {
         out.println("#ElectedBecause\t" + group.reason().text());
         print(out, "InSyncReplica", group.inSyncReplicas());
         print(out, "NotInSyncReplica", group.notInSyncReplicas());
+        group.members()
+                .filter(it -> it.electability().isRuledOut())
+                .forEach(
+                        it ->
+                                out.println(
+                                        "#CannotLead\t"
+                                                + it.brokerId()
+                                                + "\t"
+                                                + it.electability().text()));
         out.println();
     }
 

@@ -140,7 +140,7 @@ record NodeStates(List<NodeState> nodes, SyncStateData sets) {
 
     private Stream<SyncStateData.Replica> alive(String set) {
         return Stream.ofNullable(sets.replicasInfoTable().get(set))
-                .flatMap(NodeSurvey::members)
+                .flatMap(SyncStateData.Group::members)
                 .filter(SyncStateData.Replica::alive);
     }
 

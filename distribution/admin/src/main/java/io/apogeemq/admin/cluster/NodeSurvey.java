@@ -114,7 +114,7 @@ record NodeSurvey(
                     if (!minCopies.containsKey(name)) {
                         gaps.add(name + " has no master that answers");
                     }
-                    members(set)
+                    set.members()
                             .filter(it -> !follows(set, it))
                             .forEach(
                                     it ->
@@ -128,7 +128,7 @@ record NodeSurvey(
                                                                             ? "not in sync"
                                                                             : "down")));
                     if (plan.isEmpty()
-                            && members(set).count() < Math.min(ClusterPlan.COPIES, nodes.size())) {
+                            && set.members().count() < Math.min(ClusterPlan.COPIES, nodes.size())) {
                         gaps.add(name + " lacks a member; start the node that has not joined yet");
                     }
                 });
@@ -152,10 +152,10 @@ record NodeSurvey(
         if (minCopies.size() < sets.size()) {
             return "%d of %d replica sets have a master".formatted(minCopies.size(), sets.size());
         }
-        long copies = sets.values().stream().flatMap(NodeSurvey::members).count();
+        long copies = sets.values().stream().flatMap(Group::members).count();
         long inSync =
                 sets.values().stream()
-                        .flatMap(set -> members(set).filter(it -> follows(set, it)))
+                        .flatMap(set -> set.members().filter(it -> follows(set, it)))
                         .count();
         return inSync < copies
                 ? "%d of %d copies are in sync".formatted(inSync, copies)
@@ -166,7 +166,7 @@ record NodeSurvey(
         String name = set.brokerName();
         List<String> hosts =
                 Stream.ofNullable(sets.get(name))
-                        .flatMap(NodeSurvey::members)
+                        .flatMap(Group::members)
                         .map(it -> hostOf(it.brokerAddress()))
                         .toList();
         return Stream.concat(
@@ -187,7 +187,7 @@ record NodeSurvey(
                                 controllers.keySet().stream(),
                                 nameServers.keySet().stream(),
                                 sets.values().stream()
-                                        .flatMap(NodeSurvey::members)
+                                        .flatMap(Group::members)
                                         .map(Replica::brokerAddress))
                         .flatMap(it -> it)
                         .map(HostAndPort::hostOf)
@@ -216,7 +216,7 @@ record NodeSurvey(
         sets.forEach(
                 (name, set) -> {
                     long left =
-                            members(set)
+                            set.members()
                                     .filter(
                                             it ->
                                                     follows(set, it)
@@ -230,7 +230,7 @@ record NodeSurvey(
                     }
                     if (!minCopies.containsKey(name)) {
                         obstacles.add(name + " has no master that answers");
-                    } else if (members(set).anyMatch(isThere) && left < minCopies.get(name)) {
+                    } else if (set.members().anyMatch(isThere) && left < minCopies.get(name)) {
                         obstacles.add(
                                 "%s needs %d in sync, and would have %d"
                                         .formatted(name, minCopies.get(name), left));
@@ -286,12 +286,10 @@ record NodeSurvey(
                 .toList();
     }
 
-    static Stream<Replica> members(Group set) {
-        return Stream.concat(set.inSyncReplicas().stream(), set.notInSyncReplicas().stream());
-    }
-
     private static boolean follows(Group set, Replica member) {
-        return member.alive() && set.inSyncReplicas().contains(member);
+        return member.alive()
+                && !member.electability().isRuledOut()
+                && set.inSyncReplicas().contains(member);
     }
 
     private static Stream<String> failing(Map<String, Boolean> servers) {

@@ -16,6 +16,7 @@ import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Cluster;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.remoting.protocol.admin.SettingRows;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -163,7 +164,7 @@ public final class UpdateBrokerConfig {
                 .replicasInfoTable()
                 .values()
                 .stream()
-                .flatMap(NodeSurvey::members)
+                .flatMap(SyncStateData.Group::members)
                 .map(
                         it ->
                                 new BrokerNode(

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** Broker names without any member. Routes leave them out, so no other check sees them. */
 final class GoneReplicaSets implements Check {
@@ -73,9 +72,7 @@ final class GoneReplicaSets implements Check {
     /** The NameServers have restarted since it left, and the controller can't tell if it was retired. */
     private static void forgotten(
             String name, SyncStateData.Group group, String controller, Findings findings) {
-        List<SyncStateData.Replica> members =
-                Stream.concat(group.inSyncReplicas().stream(), group.notInSyncReplicas().stream())
-                        .toList();
+        List<SyncStateData.Replica> members = group.members().toList();
         if (!members.isEmpty() && members.stream().noneMatch(SyncStateData.Replica::alive)) {
             findings.add(
                     Finding.of(

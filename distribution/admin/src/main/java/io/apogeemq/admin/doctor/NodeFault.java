@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * What is wrong with a node that still answers, or with a link. Immutable.
@@ -59,11 +58,7 @@ record NodeFault(Cause cause, String node, List<String> peers) {
         List<SyncStateData.Replica> members =
                 cluster.elections()
                         .flatMap(it -> it.replicasInfoTable().values().stream())
-                        .flatMap(
-                                it ->
-                                        Stream.concat(
-                                                it.inSyncReplicas().stream(),
-                                                it.notInSyncReplicas().stream()))
+                        .flatMap(SyncStateData.Group::members)
                         .filter(it -> NodeLayout.hostOf(it.brokerAddress()).equals(node))
                         .toList();
         boolean isUnheard =

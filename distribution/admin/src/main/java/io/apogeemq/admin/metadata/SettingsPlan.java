@@ -5,6 +5,7 @@ import io.apogeemq.admin.operation.SettingValue;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.error.ShellQuoting;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,11 +107,7 @@ final class SettingsPlan {
                 .replicasInfoTable()
                 .values()
                 .stream()
-                .flatMap(
-                        it ->
-                                Stream.concat(
-                                        it.inSyncReplicas().stream(),
-                                        it.notInSyncReplicas().stream()))
+                .flatMap(SyncStateData.Group::members)
                 .map(Replica::brokerAddress)
                 .filter(it -> !it.equals(set.address()) && !set.slaves().contains(it));
     }

@@ -72,7 +72,7 @@ final class ControllerChange {
         progress.await(
                 "old brokers stopped",
                 () -> {
-                    List<String> running = addresses(members(old()).filter(Replica::alive));
+                    List<String> running = addresses(old().members().filter(Replica::alive));
                     return unless(
                             running.isEmpty(),
                             running + " still report to '" + from + "'; stop them");
@@ -90,7 +90,7 @@ final class ControllerChange {
     private Optional<String> find(List<Replica> inSync, Group old, List<Replica> found) {
         found.clear();
         List<Replica> running =
-                at(to).stream().flatMap(ControllerChange::members).filter(Replica::alive).toList();
+                at(to).stream().flatMap(Group::members).filter(Replica::alive).toList();
         for (Replica member : inSync) {
             Optional<Replica> same =
                     running.stream().filter(it -> isSame(member, it, old)).findFirst();
@@ -107,7 +107,7 @@ final class ControllerChange {
 
     /** A broker that has lost its identity file may get another's id, so a known address counts more. */
     private static boolean isSame(Replica member, Replica now, Group old) {
-        return addresses(members(old)).contains(now.brokerAddress())
+        return addresses(old.members()).contains(now.brokerAddress())
                 ? now.brokerAddress().equals(member.brokerAddress())
                 : now.brokerId() == member.brokerId();
     }
@@ -147,10 +147,6 @@ final class ControllerChange {
                         .groups(controller, List.of(brokerName))
                         .replicasInfoTable()
                         .get(brokerName));
-    }
-
-    private static Stream<Replica> members(Group group) {
-        return Stream.concat(group.inSyncReplicas().stream(), group.notInSyncReplicas().stream());
     }
 
     private static List<String> addresses(Stream<Replica> members) {

@@ -190,9 +190,7 @@ public final class ReplaceNode {
         List<Replica> lost = new ArrayList<>();
         for (Group set : new TreeMap<>(sets).values()) {
             List<Replica> own =
-                    Stream.concat(set.inSyncReplicas().stream(), set.notInSyncReplicas().stream())
-                            .filter(it -> hostOf(it.brokerAddress()).equals(node))
-                            .toList();
+                    set.members().filter(it -> hostOf(it.brokerAddress()).equals(node)).toList();
             if (own.stream().anyMatch(Replica::alive)) {
                 throw new CommandFailed(
                         "the controllers still hear from '%s'; stop it for good, and try again in a few seconds"

@@ -8,6 +8,7 @@ import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
+import io.apogeemq.remoting.protocol.controller.Electability;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.controller.SickNode;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
@@ -64,7 +65,7 @@ class NodeSurveyTest {
     @Test
     void aSetThatHasNotBegunHoldsUpNoRestart() {
         NodeSurvey whole = survey(true, "");
-        var first = List.of(new Replica("b", 1, "mq1:3", true));
+        var first = List.of(new Replica("b", 1, "mq1:3", true, Electability.UNKNOWN));
         var added = new Group(-1, "", 0, ElectionReason.UNKNOWN, 0, List.of(), first, "");
         var sets = Map.of("a", whole.sets().get("a"), "b", added);
 
@@ -149,7 +150,14 @@ class NodeSurveyTest {
                 NODES.stream().collect(Collectors.toMap(ClusterPlan::controllerOf, it -> true));
         var members =
                 NODES.stream()
-                        .map(it -> new Replica("broker-a", NODES.indexOf(it), it + ":1", true))
+                        .map(
+                                it ->
+                                        new Replica(
+                                                "broker-a",
+                                                NODES.indexOf(it),
+                                                it + ":1",
+                                                true,
+                                                Electability.UNKNOWN))
                         .toList();
         var set = new Group(0, "mq1:1", 1, ElectionReason.FIRST, 1, members, List.of(), "");
         var plan = new Plan(2, now, goal, List.of(), Map.of("mq0", 0), 5);
@@ -166,9 +174,9 @@ class NodeSurveyTest {
         var servers = Map.of("mq1:2", true, "mq2:2", true, "mq3:2", isThirdUp);
         var members =
                 List.of(
-                        new Replica("a", 1, "mq1:1", true),
-                        new Replica("a", 2, "mq2:1", true),
-                        new Replica("a", 3, "mq3:1", isThirdUp));
+                        new Replica("a", 1, "mq1:1", true, Electability.UNKNOWN),
+                        new Replica("a", 2, "mq2:1", true, Electability.UNKNOWN),
+                        new Replica("a", 3, "mq3:1", isThirdUp, Electability.UNKNOWN));
         var set = new Group(1, "mq1:1", 1, ElectionReason.FIRST, 1, members, List.of(), returnsTo);
         return new NodeSurvey(
                 servers, servers, Map.of("a", set), Map.of("a", 2), Optional.empty(), List.of());

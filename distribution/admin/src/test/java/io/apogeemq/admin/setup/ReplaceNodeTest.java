@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Replacements;
+import io.apogeemq.remoting.protocol.controller.Electability;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Group;
 import io.apogeemq.remoting.protocol.controller.SyncStateData.Replica;
@@ -15,8 +16,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ReplaceNodeTest {
-    private static final Replica DEAD = new Replica("broker-a", 1, "mq1:10911", false);
-    private static final Replica RUNNING = new Replica("broker-a", 2, "mq10:10911", true);
+    private static final Replica DEAD =
+            new Replica("broker-a", 1, "mq1:10911", false, Electability.UNKNOWN);
+    private static final Replica RUNNING =
+            new Replica("broker-a", 2, "mq10:10911", true, Electability.UNKNOWN);
 
     @Test
     void forgetsOnlyTheBrokersOfTheDeadNode() {

@@ -16,6 +16,7 @@ import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.controller.ControllerMetadataResponseHeader;
+import io.apogeemq.remoting.protocol.controller.Electability;
 import io.apogeemq.remoting.protocol.controller.ElectionReason;
 import io.apogeemq.remoting.protocol.controller.PlanChange;
 import io.apogeemq.remoting.protocol.controller.StoredPlan;
@@ -276,7 +277,8 @@ final class ScriptedNodes implements AutoCloseable {
         Map<String, Group> sets = new HashMap<>();
         String master = masters.get(0);
         for (String set : plan.now().brokerNames()) {
-            var leader = new Replica(set, 1, master, !withoutMaster.contains(set));
+            var leader =
+                    new Replica(set, 1, master, !withoutMaster.contains(set), Electability.UNKNOWN);
             sets.put(
                     set,
                     new Group(

@@ -158,7 +158,7 @@ public final class ServersPage {
                 master,
                 set.masterEpoch(),
                 set.reason(),
-                Stream.concat(set.inSyncReplicas().stream(), set.notInSyncReplicas().stream())
+                set.members()
                         .map(
                                 it ->
                                         new Servers.Replica(

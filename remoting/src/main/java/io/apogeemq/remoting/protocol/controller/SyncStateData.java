@@ -2,11 +2,11 @@ package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.bind.Wire;
 import io.apogeemq.remoting.json.BoundBody;
-import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Body of the reply to CONTROLLER_GET_SYNC_STATE_DATA (1006): broker groups by name.
@@ -42,7 +42,12 @@ public record SyncStateData(
         return WireJson.read(body, SyncStateData.class);
     }
 
-    /** The master and the members of a broker group. */
+    /**
+     * The master and the members of a broker group.
+     *
+     * @param inSyncReplicas the master, the slaves that follow it and can lead, and the members of the
+     *     in-sync set that are down
+     */
     @Wire.Default
     public record Group(
             @Wire.Default(MasterHeader.NO_VALUE) long masterBrokerId,
@@ -62,23 +67,25 @@ public record SyncStateData(
             notInSyncReplicas = List.copyOf(notInSyncReplicas);
         }
 
-        public static Group read(JsonObject in) {
-            return in.as(Group.class);
+        /** All members, in sync or not. */
+        public Stream<Replica> members() {
+            return Stream.concat(inSyncReplicas.stream(), notInSyncReplicas.stream());
         }
     }
 
     /** A member of a broker group. */
     public record Replica(
-            String brokerName, long brokerId, @Wire.Default String brokerAddress, boolean alive)
+            String brokerName,
+            long brokerId,
+            @Wire.Default String brokerAddress,
+            boolean alive,
+            @Wire.Sparse Electability electability)
             implements BoundBody {
 
         public Replica {
             Objects.requireNonNull(brokerName, "brokerName");
             Objects.requireNonNull(brokerAddress, "brokerAddress");
-        }
-
-        public static Replica read(JsonObject in) {
-            return in.as(Replica.class);
+            Objects.requireNonNull(electability, "electability");
         }
     }
 }
