@@ -65,7 +65,7 @@
                 <td class="num">${topic.bytes().isPresent() ? ui.bytes(topic.bytes().getAsLong()) + ui.orMore(view.problems()) : Ui.UNKNOWN}</td>
                 <td class="num ${topic.inBytesPerSecond().orElse(0) > 0 ? "" : "muted"}">${topic.inBytesPerSecond().isPresent() ? ui.bytes(Math.round(topic.inBytesPerSecond().getAsDouble())) : Ui.UNKNOWN}</td>
                 <td class="num">${topic.readQueues() == topic.writeQueues() ? ui.number(topic.writeQueues()) : ui.t("topic.readWrite", topic.readQueues(), topic.writeQueues())}</td>
-                <td class="num">${ui.period(view.retentions().of(topic.name()))}</td>
+                <td class="num">${ui.duration(view.retentions().of(topic.name()))}</td>
                   <td class="num">${topic.brokers()}</td>
               </tr>
             @endfor

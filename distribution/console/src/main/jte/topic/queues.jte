@@ -12,7 +12,7 @@
       @template.ui.stat(label = ui.t("topic.inLastMinute"), value = ui.rate(view.inTps()), href = Link.topic(input.topic()).slash("charts").url(), note = view.inBytesPerSecond().isEmpty() ? "" : ui.t("topic.bytesASecond", ui.bytes(Math.round(view.inBytesPerSecond().getAsDouble()))))
       @template.ui.stat(label = ui.t("topic.lastWrite"), value = view.lastWriteMillis() > 0 ? ui.fromNow(view.lastWriteMillis()) : Ui.UNKNOWN)
       @template.ui.stat(label = ui.t("topic.tab.queues"), value = ui.number(view.queues().total()))
-      @template.ui.stat(label = ui.t("topic.retention"), value = ui.period(view.retentionMillis()), href = Link.topic(input.topic()).slash("settings").url())
+      @template.ui.stat(label = ui.t("topic.retention"), value = ui.duration(view.retentionMillis()), href = Link.topic(input.topic()).slash("settings").url())
     </div>
     <section class="card">
       <div class="table-wrap">

@@ -97,11 +97,6 @@ public final class Ui {
                 Duration.ofMillis(Math.max(0, millis)), unit -> t("time." + unit));
     }
 
-    /** A time that was configured, such as {@code 3 d}. */
-    public String period(OptionalLong millis) {
-        return duration(millis);
-    }
-
     /** A duration, or {@link #UNKNOWN}. */
     public String duration(OptionalLong millis) {
         return millis.isPresent() ? duration(millis.getAsLong()) : UNKNOWN;
