@@ -176,7 +176,7 @@ public final class BrokerFixture implements AutoCloseable {
         BrokerServer server =
                 new BrokerServer(
                         change.apply(config(directory, settings)),
-                        Machine.of(loops, new SkippingClock()),
+                        Machine.of(loops, new SkippingClock()).awaitingDispatch(),
                         files);
         server.start();
         return server;
@@ -430,27 +430,12 @@ public final class BrokerFixture implements AutoCloseable {
                 .number("offset");
     }
 
-    /**
-     * Producers are answered before the message is dispatched to its queue; this waits for the
-     * dispatch.
-     */
+    /** Waits for messages that the broker appends by itself, such as timers. Acknowledged sends need no wait. */
     public void awaitVisible(String topic, int queueId, long maxOffset) {
         await().atMost(PATIENCE).until(() -> maxOffset(topic, queueId) >= maxOffset);
     }
 
-    /** Waits for the dispatch thread, which the index and the archive need. Consumers may see a message sooner. */
-    public void awaitDispatched() {
-        long end = Long.parseLong(status().get("commitLogMaxOffset"));
-        await().atMost(PATIENCE)
-                .until(
-                        this::status,
-                        rows ->
-                                Long.parseLong(rows.get("commitLogMaxOffset"))
-                                                - Long.parseLong(rows.get("dispatchBehindBytes"))
-                                        >= end);
-    }
-
-    /** Pulls a message that was acknowledged. */
+    /** Pulls a message as soon as it is there. */
     public Answer pullStored(String topic, int queueId, long offset) {
         awaitVisible(topic, queueId, offset + 1);
         return pull(topic, queueId, offset);

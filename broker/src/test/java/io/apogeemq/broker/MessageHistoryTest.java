@@ -350,7 +350,6 @@ class MessageHistoryTest {
     /** For a group without an offset: no event says so if the index lacks its notes. */
     private void awaitNotes(long offset) {
         history(offset); // a look-up appends them
-        broker.awaitDispatched();
     }
 
     private MessageEvent event(long offset, String group) {

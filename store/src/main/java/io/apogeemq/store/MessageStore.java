@@ -443,6 +443,11 @@ public final class MessageStore
                 parts.queueReads::queueOffsetAt);
     }
 
+    /** Wakes the dispatch, gives it a second to reach an offset, and returns how far it is. */
+    public long awaitDispatched(long offset) {
+        return parts.pipeline.awaitDispatched(offset);
+    }
+
     @Override
     public Optional<QueryResult> query(KeyQuery wanted) {
         parts.pipeline.awaitIndex();

@@ -107,7 +107,6 @@ class BadSectorTest {
                                     Loops.threads())
                             .start()) {
                 append(store, "t", 0, MESSAGES + PADDING);
-                awaitDispatched(store);
                 for (String body : bodies(store, "t", 0, 0)) {
                     System.out.println("read " + body.replace("x", ""));
                 }

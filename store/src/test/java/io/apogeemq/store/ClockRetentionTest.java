@@ -1,7 +1,6 @@
 package io.apogeemq.store;
 
 import static io.apogeemq.store.StoreFixture.append;
-import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.apogeemq.common.concurrent.ManualClock;
@@ -90,12 +89,10 @@ class ClockRetentionTest {
         keepTopicForHours(5);
         append(store, "t", 0, "before");
         append(store, "%DLQ%g", 0, "dead");
-        awaitDispatched(store);
         passHours(2);
         jump(YEARS);
         passHours(1);
         append(store, "t", 0, "after");
-        awaitDispatched(store);
 
         passHours(1);
         assertEquals(0, store.minOffset("t", 0));
@@ -136,7 +133,6 @@ class ClockRetentionTest {
     void showsTheMessagesOfATopicAgainWhenTheClockIsCorrected() {
         keepTopicForHours(50);
         append(store, "t", 0, "m");
-        awaitDispatched(store);
         jump(YEARS);
         passHours(26);
         assertEquals(1, store.minOffset("t", 0));
@@ -151,14 +147,12 @@ class ClockRetentionTest {
     void expiresAtTheRightTimeWhatWasStoredWithAWrongClock(long direction) {
         keepTopicForHours(5);
         append(store, "t", 0, "right");
-        awaitDispatched(store);
         jump(direction * YEARS);
         fillAFile();
         jump(-direction * YEARS);
         passHours(1);
         assertEquals(0, store.minOffset("t", 0));
         append(store, "t", 0, "right again");
-        awaitDispatched(store);
         close();
         open();
         keepTopicForHours(5);
@@ -193,7 +187,6 @@ class ClockRetentionTest {
         for (int i = 0; i < 150; i++) {
             append(store, "t", 0, "p".repeat(1000));
         }
-        awaitDispatched(store);
     }
 
     private void jump(long millis) {

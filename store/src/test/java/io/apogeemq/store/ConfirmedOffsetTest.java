@@ -1,7 +1,7 @@
 package io.apogeemq.store;
 
 import static io.apogeemq.common.Deadlines.PATIENCE;
-import static io.apogeemq.store.StoreFixture.append;
+import static io.apogeemq.store.StoreFixture.appendWithoutWaiting;
 import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.bodies;
 import static io.apogeemq.store.StoreFixture.config;
@@ -35,7 +35,7 @@ class ConfirmedOffsetTest {
     @ValueSource(booleans = {false, true})
     void acknowledgementsAndConsumersWaitForReplicas(boolean isSync) {
         try (MessageStore store = open(isSync ? syncConfig(root) : config(root))) {
-            long first = append(store, "t", 0, "one").physicalOffset();
+            long first = appendWithoutWaiting(store, "t", 0, "one").physicalOffset();
             store.confirmed()
                     .reach(store.offsets().max())
                     .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
@@ -43,7 +43,7 @@ class ConfirmedOffsetTest {
             awaitDispatched(store);
 
             store.confirmUpTo(first);
-            long end = append(store, "t", 0, "two").physicalOffset() + 1;
+            long end = appendWithoutWaiting(store, "t", 0, "two").physicalOffset() + 1;
             long all = store.offsets().max();
             CompletableFuture<Void> acknowledged = store.confirmed().reach(all);
             store.flushed().reach(all).orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
@@ -116,7 +116,7 @@ class ConfirmedOffsetTest {
         CompletableFuture<Void> acknowledged;
         try (MessageStore store = open(config(root))) {
             store.confirmUpTo(0);
-            append(store, "t", 0, "one");
+            appendWithoutWaiting(store, "t", 0, "one");
             acknowledged = store.confirmed().reach(store.offsets().max());
         }
         assertTrue(acknowledged.isCompletedExceptionally());

@@ -1,7 +1,6 @@
 package io.apogeemq.store;
 
 import static io.apogeemq.store.StoreFixture.append;
-import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.bodies;
 import static io.apogeemq.store.StoreFixture.config;
 import static io.apogeemq.store.StoreFixture.copyTree;
@@ -80,7 +79,6 @@ class DamagedFilesTest {
                     append(store, "t", 0, "m" + i);
                     append(store, "u", 1, "m" + i);
                 }
-                awaitDispatched(store);
                 if (round == 1) {
                     copyTree(clean, stores.resolve(Left.CRASHED.name()));
                 }
@@ -118,7 +116,6 @@ class DamagedFilesTest {
                 expectAll(store, MESSAGES);
                 assertEquals(MESSAGES, append(store, "t", 0, "m" + MESSAGES).queueOffset());
                 assertEquals(MESSAGES, append(store, "u", 1, "m" + MESSAGES).queueOffset());
-                awaitDispatched(store);
                 expectAll(store, MESSAGES + 1);
             }
             try (MessageStore store = open(config(root))) {

@@ -1,6 +1,7 @@
 package io.apogeemq.store;
 
 import static io.apogeemq.store.StoreFixture.append;
+import static io.apogeemq.store.StoreFixture.appendWithoutWaiting;
 import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.bodies;
 import static io.apogeemq.store.StoreFixture.config;
@@ -102,7 +103,7 @@ class DiskFaultTest {
             store.flushed().reach(first).orTimeout(20, TimeUnit.SECONDS).join();
             awaitVisible(store, 1);
             files.fail(Operation.FORCE_MAP, LOG, error);
-            long second = append(store, "t", 0, "unsure").endOffset();
+            long second = appendWithoutWaiting(store, "t", 0, "unsure").endOffset();
 
             var waiting = store.flushed().reach(second).orTimeout(20, TimeUnit.SECONDS);
 
@@ -152,7 +153,7 @@ class DiskFaultTest {
     void failsTheNextForceToo() {
         try (MessageStore store = openFaulty(syncConfig(root))) {
             files.fail(Operation.FORCE_MAP, LOG, IO_ERROR);
-            long end = append(store, "t", 0, "unsure").endOffset();
+            long end = appendWithoutWaiting(store, "t", 0, "unsure").endOffset();
             var first = store.flushed().reach(end).orTimeout(20, TimeUnit.SECONDS);
             assertThrows(CompletionException.class, first::join);
             files.heal();
@@ -268,7 +269,6 @@ class DiskFaultTest {
             for (int i = 0; i < 10; i++) {
                 clock.advanceMillis(60_000);
                 append(store, "t", 0, "later");
-                awaitDispatched(store);
             }
             Awaitility.await()
                     .until(
@@ -298,7 +298,6 @@ class DiskFaultTest {
             awaitTrouble(store, "checkpoint can't be written");
             assertInstanceOf(StoreState.Writable.class, store.state());
             append(store, "t", 0, "m1");
-            awaitDispatched(store);
             assertEquals(List.of("m0", "m1"), bodies(store, "t", 0, 0));
         }
         files.heal();

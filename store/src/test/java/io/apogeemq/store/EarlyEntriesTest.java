@@ -1,6 +1,6 @@
 package io.apogeemq.store;
 
-import static io.apogeemq.store.StoreFixture.append;
+import static io.apogeemq.store.StoreFixture.appendWithoutWaiting;
 import static io.apogeemq.store.StoreFixture.bodies;
 import static io.apogeemq.store.StoreFixture.config;
 import static io.apogeemq.store.StoreFixture.message;
@@ -227,7 +227,7 @@ class EarlyEntriesTest {
         MessageStore store =
                 MessageStore.open(config, listener, Clock.SYSTEM, StoreFiles.onDisk(), loops)
                         .start();
-        append(store, "t", 0, "first");
+        appendWithoutWaiting(store, "t", 0, "first");
         loops.run("dispatch");
         return store;
     }

@@ -2,6 +2,7 @@ package io.apogeemq.store;
 
 import static io.apogeemq.common.Deadlines.PATIENCE;
 import static io.apogeemq.store.StoreFixture.append;
+import static io.apogeemq.store.StoreFixture.appendWithoutWaiting;
 import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.batch;
 import static io.apogeemq.store.StoreFixture.bodies;
@@ -58,7 +59,7 @@ class MessageStoreTest {
 
         try (MessageStore store = StoreFixture.open(StoreFixture.config(root))) {
             store.confirmUpTo(0);
-            assertEquals(70, append(store, "t", 0, "not confirmed").queueOffset());
+            assertEquals(70, appendWithoutWaiting(store, "t", 0, "not confirmed").queueOffset());
 
             assertEquals(70, store.minOffset("t", 0));
             assertEquals(70, store.maxOffset("t", 0));
@@ -74,7 +75,6 @@ class MessageStoreTest {
             for (int i = 0; i < 100; i++) {
                 assertEquals(i / 2, append(store, "orders", i % 2, "m" + i).queueOffset());
             }
-            awaitDispatched(store);
 
             List<String> even = bodies(store, "orders", 0, 0);
 
@@ -125,7 +125,6 @@ class MessageStoreTest {
             for (int i = 0; i < 200; i++) {
                 append(store, "big", 0, i + body);
             }
-            awaitDispatched(store);
 
             List<String> all = bodies(store, "big", 0, 0);
 
@@ -144,7 +143,6 @@ class MessageStoreTest {
                             BatchOutcome.Appended.class,
                             store.appendBatch(batch("b", 1, List.of("one", "two", "", "four"))));
             append(store, "b", 1, "after");
-            awaitDispatched(store);
 
             assertEquals(1, outcome.firstQueueOffset());
             assertEquals(
@@ -163,7 +161,6 @@ class MessageStoreTest {
                 append(store, "other", 0, "x");
                 appended.add(append(store, "t", 0, "m").physicalOffset());
             }
-            awaitDispatched(store);
             List<Long> read = new ArrayList<>();
 
             store.readToEnd("t", 0, 100, slice -> read.add(slice.physicalOffset()));
@@ -249,7 +246,6 @@ class MessageStoreTest {
     void tellsApartEveryWayOfFindingNothing() {
         try (MessageStore store = open(config(root))) {
             append(store, "t", 0, "m");
-            awaitDispatched(store);
 
             assertInstanceOf(ReadResult.NoSuchQueue.class, read(store, "t", 1, 0, 1));
             assertInstanceOf(ReadResult.NoSuchQueue.class, read(store, "u", 0, 0, 1));
@@ -264,7 +260,6 @@ class MessageStoreTest {
         try (MessageStore store = open(config(root))) {
             append(store, "t", 0, "x".repeat(1000));
             append(store, "t", 0, "y");
-            awaitDispatched(store);
 
             var found =
                     assertInstanceOf(
@@ -338,7 +333,6 @@ class MessageStoreTest {
             append(store, "b", 1, "");
             store.append(message("a", 0, 0x4, "prepared", ""));
             append(store, "a", 0, "");
-            awaitDispatched(store);
 
             assertEquals(List.of("a0@0", "b1@0", "a0@1"), told);
         }
@@ -376,13 +370,11 @@ class MessageStoreTest {
                 append(store, "gone", 0, "old" + i);
             }
             append(store, "stays", 0, "s");
-            awaitDispatched(store);
 
             store.deleteTopic("gone").join();
 
             assertFalse(store.hasQueue("gone", 0));
             assertEquals(60, append(store, "gone", 0, "new60").queueOffset());
-            awaitDispatched(store);
             assertEquals(60, store.minOffset("gone", 0));
             assertEquals(List.of("new60"), bodies(store, "gone", 0, 60));
         }

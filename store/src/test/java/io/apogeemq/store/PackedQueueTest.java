@@ -435,7 +435,6 @@ class PackedQueueTest {
             records.add(assertInstanceOf(AppendOutcome.Appended.class, receipt.toOutcome()));
             StoreFixture.append(store, "other", 0, "between");
         }
-        StoreFixture.awaitDispatched(store);
         return store.maxOffset("p", 0);
     }
 

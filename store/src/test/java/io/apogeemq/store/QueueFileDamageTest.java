@@ -60,7 +60,6 @@ class QueueFileDamageTest {
         try (MessageStore store = open(config(killed))) {
             assertEquals(messages(0, MESSAGES), bodies(store, "t", 0, 0));
             assertEquals(MESSAGES, append(store, "t", 0, "m" + MESSAGES).queueOffset());
-            awaitDispatched(store);
             assertEquals(messages(0, MESSAGES + 1), bodies(store, "t", 0, 0));
         }
     }
@@ -264,7 +263,6 @@ class QueueFileDamageTest {
             assertEquals(2, store.maxOffset("t", 0));
             assertEquals(List.of("m0"), bodies(store, "t", 0, 0));
             assertEquals(2, append(store, "t", 0, "m2").queueOffset());
-            awaitDispatched(store);
             assertEquals(List.of("m0", "m2"), bodies(store, "t", 0, 0));
         }
     }
@@ -274,7 +272,6 @@ class QueueFileDamageTest {
         try (MessageStore store = open(frequentCheckpoints(live))) {
             appendAll(store, 0, 30);
             append(store, "other", 0, "stays");
-            awaitDispatched(store);
             store.deleteTopic("t").join();
             awaitCheckpoint(live, store);
             copyTree(live, killed);
@@ -286,7 +283,6 @@ class QueueFileDamageTest {
             assertEquals(List.of("stays"), bodies(store, "other", 0, 0));
             assertEquals(List.of(), bodies(store, "t", 0, 0));
             assertEquals(30, append(store, "t", 0, "new").queueOffset());
-            awaitDispatched(store);
             assertEquals(List.of("new"), bodies(store, "t", 0, 30));
         }
     }

@@ -1,7 +1,6 @@
 package io.apogeemq.store;
 
 import static io.apogeemq.store.StoreFixture.append;
-import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.bodies;
 import static io.apogeemq.store.StoreFixture.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -99,7 +98,6 @@ class ReadAheadTest {
         try (MessageStore store = filled(1)) {
             store.appendBatch(StoreFixture.batch("burst", 0, numbers(32)));
             append(store, "other", 0, FILLING);
-            awaitDispatched(store);
             cache.evictAll();
 
             assertEquals(numbers(32), bodies(store, "burst", 0, 0));
@@ -125,7 +123,6 @@ class ReadAheadTest {
         try (MessageStore store = filled(1)) {
             int messages = 5_000;
             numbers(messages).forEach(body -> append(store, "live", 0, body));
-            awaitDispatched(store);
 
             // The eviction has also taken the pages that were checked last.
             assertTrue(cache.readsOfWrites <= 16, () -> cache.readsOfWrites + " reads");
@@ -211,7 +208,6 @@ class ReadAheadTest {
             }
             append(store, "other", 0, FILLING);
         }
-        awaitDispatched(store);
         cache.evictAll();
         return store;
     }

@@ -123,7 +123,6 @@ class RecordInBodyTest {
     @ValueSource(ints = {END_OF_BODY, TOPIC_LENGTH})
     void aReplayGoesOnBehindADamagedCarrier(int position) throws IOException {
         append(store, "t", 0, "behind");
-        awaitDispatched(store);
         damage(root.resolve("live"), carrier + position);
 
         assertEquals(List.of(0L, behindCarrier), replayed());
@@ -183,7 +182,6 @@ class RecordInBodyTest {
         }
         appendCarrier();
         append(store, "t", 0, "x".repeat(2 * BODY_BYTES));
-        awaitDispatched(store);
 
         Path path = root.resolve("live").resolve(LOG_FILE);
         MappedFile file = MappedFile.open(StoreFiles.onDisk(), path, fileBytes);

@@ -1,7 +1,6 @@
 package io.apogeemq.store;
 
 import static io.apogeemq.store.StoreFixture.append;
-import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.bodies;
 import static io.apogeemq.store.StoreFixture.config;
 import static io.apogeemq.store.StoreFixture.copyTree;
@@ -93,7 +92,6 @@ class RecoveryTest {
                 config(live).toBuilder().checkpointInterval(Duration.ofMillis(20)).build();
         try (MessageStore store = open(often.toBuilder().flush(FlushConfig.sync()).build())) {
             appendAll(store, 0, 500);
-            awaitDispatched(store);
             long end = store.offsets().max();
             Awaitility.await().until(() -> checkpointedOffset() == end);
             copyTree(live, crashed);
@@ -127,7 +125,6 @@ class RecoveryTest {
         try (MessageStore store = open(config(live))) {
             assertEquals(lostFrom, store.offsets().max());
             assertEquals(1, append(store, "other", 0, "next").queueOffset());
-            awaitDispatched(store);
             assertEquals(List.of("kept", "next"), bodies(store, "other", 0, 0));
         }
     }
@@ -430,7 +427,6 @@ class RecoveryTest {
             appendAll(store, 0, 20);
             cutAt = append(store, "t", 0, "lost").physicalOffset();
             append(store, "t", 0, "lost too");
-            awaitDispatched(store);
             long end = store.offsets().max();
             Awaitility.await().until(() -> longIn("checkpoint", 272) == end);
             copyTree(live, crashed);

@@ -194,7 +194,6 @@ class RetentionTest {
 
         fill("idle", 1);
         fill("cut", 1);
-        awaitDispatched(store);
         assertEquals(21, store.maxOffset("idle", 0));
         assertEquals(31, store.maxOffset("cut", 0));
     }
@@ -224,7 +223,6 @@ class RetentionTest {
     void forgetsADeletedTopicWithItsLastMessage() throws IOException {
         fill("gone", 50);
         fill("back", 50);
-        awaitDispatched(store);
         store.deleteTopic("gone").join();
         store.deleteTopic("back").join();
         fill("t", 150);
@@ -245,7 +243,6 @@ class RetentionTest {
         assertEquals(0, store.nextOffset("gone", 0));
         fill("gone", 1);
         fill("back", 1);
-        awaitDispatched(store);
         assertEquals(expected("gone", 0, 1), bodies(store, "gone", 0, 0));
         assertEquals(expected("back", 50, 52), bodies(store, "back", 0, 50));
         store.close();
@@ -266,14 +263,12 @@ class RetentionTest {
         long newest = store.offsets().max() / (128 * 1024) * (128 * 1024);
         assertEquals(newest, store.offsets().min());
         fill("t", 1);
-        awaitDispatched(store);
         assertEquals(501, store.maxOffset("t", 0));
     }
 
     @Test
     void keepsWhatACrashWouldHaveToReadAgain() {
         fill("t", 300);
-        awaitDispatched(store);
         clock.advance(Duration.ofDays(2));
 
         deleteExpired();
@@ -374,7 +369,6 @@ class RetentionTest {
         fill("t", 300);
         settle();
         fill("t", 10);
-        awaitDispatched(store);
         clock.advance(Duration.ofDays(2));
         deleteExpired();
         long min = store.minOffset("t", 0);
@@ -525,7 +519,6 @@ class RetentionTest {
         open(0.85);
         store.retention().change(refusingAbove(0.9));
         fill("t", 10);
-        awaitDispatched(store);
         files.totalBytes = 1000L << 20;
         files.usableBytes.set(50L << 20);
         clock.advance(ROUND);

@@ -1,7 +1,6 @@
 package io.apogeemq.store;
 
 import static io.apogeemq.store.StoreFixture.append;
-import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.bodies;
 import static io.apogeemq.store.StoreFixture.deleteTree;
 import static io.apogeemq.store.StoreFixture.open;
@@ -186,7 +185,6 @@ class SampleStoreTest {
                     store, "rmq_sys_wheel_timer", (int) store.maxOffset("rmq_sys_wheel_timer", 0));
             assertTrue(store.maxOffset("rmq_sys_wheel_timer", 0) >= 3);
             append(store, "PsT", 0, "more");
-            awaitDispatched(store);
         }
     }
 

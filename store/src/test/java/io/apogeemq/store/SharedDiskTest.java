@@ -61,7 +61,6 @@ class SharedDiskTest {
         for (int i = 0; i < messages; i++) {
             StoreFixture.append(store, "t", 0, "p".repeat(10_000));
         }
-        StoreFixture.awaitDispatched(store);
         clock.advance(Duration.ofHours(1));
         own.run("checkpoint");
         return store;

@@ -118,13 +118,22 @@ public final class StoreFixture {
                 topic, queueId, 0, 1, HOST, HOST, 0, encoded.flip(), BatchCheck.NONE);
     }
 
+    /** Returns when the message is visible. */
     public static AppendOutcome.Appended append(
+            MessageStore store, String topic, int queueId, String body) {
+        AppendOutcome.Appended appended = appendWithoutWaiting(store, topic, queueId, body);
+        awaitDispatched(store);
+        return appended;
+    }
+
+    /** For a test that holds back the flush, the confirmation or the dispatch. */
+    public static AppendOutcome.Appended appendWithoutWaiting(
             MessageStore store, String topic, int queueId, String body) {
         return assertInstanceOf(
                 AppendOutcome.Appended.class, store.append(message(topic, queueId, body)));
     }
 
-    /** Waits until everything appended is visible. */
+    /** Waits until everything is visible, also what was not appended with {@link #append}. */
     public static void awaitDispatched(MessageStore store) {
         store.dispatched()
                 .reach(store.offsets().max())

@@ -1,7 +1,6 @@
 package io.apogeemq.store;
 
 import static io.apogeemq.store.StoreFixture.append;
-import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -88,7 +87,6 @@ class TimeSearchTest {
                         new Stored(
                                 clock.millis(), append(store, "t", 0, padding).physicalOffset()));
             }
-            awaitDispatched(store);
         }
         return stored;
     }

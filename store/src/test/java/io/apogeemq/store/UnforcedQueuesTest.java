@@ -1,7 +1,6 @@
 package io.apogeemq.store;
 
 import static io.apogeemq.store.StoreFixture.append;
-import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.bodies;
 import static io.apogeemq.store.StoreFixture.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -65,7 +64,6 @@ class UnforcedQueuesTest {
         for (int i = 0; i < QUEUES * MESSAGES; i++) {
             append(store, "t", i % QUEUES, body(i % QUEUES, i / QUEUES));
         }
-        awaitDispatched(store);
     }
 
     private static String body(int queue, int number) {
@@ -170,14 +168,12 @@ class UnforcedQueuesTest {
         long before;
         try (MessageStore store = open(often, files)) {
             before = append(store, "before", 0, "forced").endOffset();
-            awaitDispatched(store);
             tickUntil(() -> queuesForcedBelow() == before);
             files.failForces();
             fill(store);
             tickUntil(() -> !store.troubles().isEmpty());
             files.heal();
             append(store, "after", 0, "taken");
-            awaitDispatched(store);
 
             assertInstanceOf(StoreState.Writable.class, store.state());
             tickUntil(

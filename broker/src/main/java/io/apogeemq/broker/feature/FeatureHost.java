@@ -79,6 +79,7 @@ public final class FeatureHost implements AutoCloseable {
     private final ProcessorTable.GuardedBuilder requests;
     private final List<Consumer<Connection>> disconnects = new ArrayList<>();
     private final PeriodicTasks periodic;
+    private final Optional<DispatchBarrier> barrier;
     private boolean hasPorts;
     private BiFunction<Integer, RequestProcessor, RequestProcessor> wrapper =
             (code, handler) -> handler;
@@ -118,6 +119,10 @@ public final class FeatureHost implements AutoCloseable {
                 new ColdReadQueue(
                         machine.workers("cold-read", COLD_READ_THREADS, Integer.MAX_VALUE));
         this.periodic = new PeriodicTasks(scheduler, admin, store.failingTasks());
+        this.barrier =
+                machine.readsAwaitDispatch()
+                        ? onMaster(() -> new DispatchBarrier(store))
+                        : Optional.empty();
         this.client = machine.client();
         this.guard =
                 machine.guard(
@@ -258,8 +263,16 @@ public final class FeatureHost implements AutoCloseable {
                             code,
                             isStandby ? FeatureHost::refuseAsStandby : FeatureHost::refuseAsSlave),
                     permission);
-        } else if (thread == RunsOn.IO) {
-            requests.on(code, wrapper.apply(code, handler.orElseThrow()), permission);
+            return;
+        }
+        RequestProcessor processor = wrapper.apply(code, handler.orElseThrow());
+        if (barrier.isPresent()
+                && !RequestCode.carriesMessages(code)
+                && !permission.isOnlyForServers()) {
+            processor = barrier.get().before(processor);
+        }
+        if (thread == RunsOn.IO) {
+            requests.on(code, processor, permission);
         } else {
             Executor pool =
                     switch (thread) {
@@ -267,7 +280,7 @@ public final class FeatureHost implements AutoCloseable {
                         case COLD_READ -> coldRead;
                         default -> admin;
                     };
-            requests.on(code, wrapper.apply(code, handler.orElseThrow()), permission, pool);
+            requests.on(code, processor, permission, pool);
         }
     }
 

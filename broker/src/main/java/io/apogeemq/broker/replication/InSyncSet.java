@@ -616,6 +616,9 @@ final class InSyncSet implements Replicas, Slaves {
         if (!config.isSynchronous()) {
             return "asynchronous: messages are acknowledged without waiting for slaves";
         }
+        if (mayBeReplaced()) {
+            return HaStatus.UNCONFIRMED;
+        }
         if (shortage().isPresent()) {
             return "refusing messages: too few slaves are in sync"
                     + (eligible.isEmpty() ? "" : "; ids " + eligible + " can still be elected");

@@ -141,7 +141,6 @@ public final class ArchivingBroker implements AutoCloseable {
             last = sent.number("queueOffset");
         }
         fixture.awaitVisible(topic, queueId, last + 1);
-        fixture.awaitDispatched();
     }
 
     public void sendBatch(String topic, List<Message> batch) {
@@ -198,7 +197,6 @@ public final class ArchivingBroker implements AutoCloseable {
     }
 
     public ArchiveStatus.Topic awaitArchived(String topic) {
-        fixture.awaitDispatched(); // until then the status may count no message as waiting
         until(() -> status(topic).waitingMessages() == 0);
         return status(topic);
     }

@@ -82,7 +82,6 @@ class QueryMessageTest {
     void findsADelayedMessageOnceWhileItWaitsAndAfterwards(String delay) {
         send("ID1", "k", "plain");
         send("ID2", "k\2" + delay, "delayed");
-        broker.awaitDispatched();
 
         assertEquals(List.of("plain", "delayed"), bodies(query("k", 32, false)));
         assertEquals(List.of("delayed"), bodies(query("k", 1, false)));
@@ -93,7 +92,6 @@ class QueryMessageTest {
 
         broker.restartAfter(Duration.ofHours(70));
         broker.awaitVisible("T", 0, 2);
-        broker.awaitDispatched();
         assertEquals(List.of("delayed"), bodies(query("ID2", 1, true)));
     }
 
@@ -109,7 +107,6 @@ class QueryMessageTest {
         String handle = broker.send("T", 0, timer + "recalled").fields().get("recallHandle");
         broker.call(RequestCode.RECALL_MESSAGE, new RecallMessageRequestHeader("PG", "T", handle));
         send("waits", "k\2DELAY\00118", "waits");
-        broker.awaitDispatched();
 
         assertEquals(List.of("waits"), bodies(query("k", 32, false)));
         assertEquals(List.of(), bodies(query("recalled", 32, false)));
@@ -123,7 +120,6 @@ class QueryMessageTest {
         long begin = System.currentTimeMillis() + Duration.ofMinutes(minutesAhead).toMillis();
         send("plain", "k", "plain");
         send("delayed", "k\2DELAY\00118", "delayed");
-        broker.awaitDispatched();
 
         for (String id : List.of("plain", "delayed")) {
             var open = new QueryMessageRequestHeader("T", id, 32, begin, Long.MAX_VALUE, true, "");

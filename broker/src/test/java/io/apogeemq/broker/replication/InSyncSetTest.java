@@ -319,7 +319,7 @@ class InSyncSetTest {
     }
 
     private long append() {
-        StoreFixture.append(store, "t", 0, "x");
+        StoreFixture.appendWithoutWaiting(store, "t", 0, "x");
         return store.offsets().max();
     }
 

@@ -15,7 +15,6 @@ import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
-import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.server.StandaloneServer;
 import java.nio.file.Path;
@@ -194,7 +193,6 @@ class BacklogCommandsTest {
         for (String broker : List.of("broker-a", "broker-a", "broker-b", "broker-b")) {
             done("sendMessage -p body -i 0 -t " + topic + " -b " + broker);
         }
-        Dispatch.await(first.nameServerAddress());
         done("resetOffsetByTime -s 0 -g " + group + " -t " + topic);
     }
 

@@ -25,8 +25,10 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.json.WireJson;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.store.file.StoreFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -131,7 +133,8 @@ class BundleTest {
                         new BrokerServer(
                                 BrokerConfig.of(
                                         values, Optional.of(home.resolve("broker.conf")), home),
-                                loops));
+                                Machine.of(loops).awaitingDispatch(),
+                                StoreFiles.onDisk()));
         messages.start();
         broker = messages.address();
         Deadline.await(() -> run(ROOT, "clusterList").out().contains(broker), () -> "no broker");

@@ -11,7 +11,6 @@ import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
-import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.remoting.json.JsonArray;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.server.StandaloneServer;
@@ -130,7 +129,6 @@ class CommandsOverSocketsTest {
                         "broker-a",
                         "-i",
                         "1");
-        Dispatch.await(server.nameServerAddress());
         CommandLineRun read = run("consumeMessage", "-t", "T2", "--output", "json");
         CommandLineRun text =
                 run(
@@ -168,7 +166,6 @@ class CommandsOverSocketsTest {
     void readsASpanOfTime() {
         CommandServer.createTopic(server, "T3", 1);
         assertDone(run("sendMessage", "-t", "T3", "-p", "old"));
-        Dispatch.await(server.nameServerAddress());
         CommandLineRun later = run("consumeMessage", "-t", "T3", "-s", "4102444800000");
         CommandLineRun earlier = run("consumeMessage", "-t", "T3", "-s", "0", "-e", "1");
         CommandLineRun all = run("consumeMessage", "-t", "T3", "-s", "0");

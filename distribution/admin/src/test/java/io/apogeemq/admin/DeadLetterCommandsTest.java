@@ -13,7 +13,6 @@ import io.apogeemq.common.Live;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.e2e.Deadline;
-import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -66,7 +65,6 @@ class DeadLetterCommandsTest {
                                 key + " of " + broker));
             }
         }
-        Dispatch.await(first.nameServerAddress());
         giveUp(first, "Bills");
         Deadline.await(
                 () -> run("dlqList").out().matches("(?s).*billing +4 .*"),
@@ -156,7 +154,6 @@ class DeadLetterCommandsTest {
         CommandLineRun counted = run("dlqRedrive", "-g", GROUP, "--all", "--dryRun");
         CommandLineRun sent = run("dlqRedrive", "-g", GROUP, "--all");
         CommandLineRun status = run("dlqRedrive", "-g", GROUP, "--status", "--output", "json");
-        Dispatch.await(first.nameServerAddress());
         CommandLineRun received =
                 run("consumeMessage", "-t", "%RETRY%" + GROUP, "--output", "json");
 
@@ -179,7 +176,6 @@ class DeadLetterCommandsTest {
             CommandServer.createTopic(server, "Bills", 1);
             List.of("k1", "k2", "k3")
                     .forEach(key -> assertDone(admin.apply("sendMessage -t Bills -p b -k " + key)));
-            Dispatch.await(server.nameServerAddress());
             giveUp(server, "Bills");
             Deadline.await(
                     () -> admin.apply("dlqList --output json").out().contains("\"open\":3"),
@@ -258,9 +254,7 @@ class DeadLetterCommandsTest {
             for (int i = 0; i < 30; i++) {
                 assertDone(CommandLineRun.at(server, "sendMessage", "-t", "Bills", "-p", "b" + i));
             }
-            Dispatch.await(server.nameServerAddress());
             giveUp(server, "Bills");
-            Dispatch.await(server.nameServerAddress());
             String[] route = {"topicRoute", "-t", "%DLQ%" + GROUP};
             Deadline.await(
                     () -> CommandLineRun.at(server, route).exitCode() == 0,

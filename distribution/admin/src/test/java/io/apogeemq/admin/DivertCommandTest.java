@@ -12,7 +12,6 @@ import io.apogeemq.common.Live;
 import io.apogeemq.common.group.MessageModel;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.e2e.Deadline;
-import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -60,7 +59,6 @@ class DivertCommandTest {
         try (OurClients clients = new OurClients(first.nameServerAddress())) {
             OurClients.send(clients.producer(), "Orders", 0, MESSAGES);
         }
-        Dispatch.await(first.nameServerAddress());
     }
 
     @AfterAll
@@ -84,7 +82,6 @@ class DivertCommandTest {
         assertDone(run);
         assertTrue(run.out().contains("Done: 360 messages are copied"), run::toString);
         awaitRoute("billing-copies");
-        Dispatch.await(first.nameServerAddress());
         assertEquals(0, lag("billing", "Orders"));
         assertEquals(360, lag("late", "billing-copies"));
         assertEquals(Collections.nCopies(10, 36L), sizes("billing-copies"));
@@ -122,7 +119,6 @@ class DivertCommandTest {
                                 "(?s).*broker-a: stopped.*not copied: queue 1, offsets \\d+ to 99.*broker-b: not started.*"),
                 stopped::toString);
         assertDone(continued);
-        Dispatch.await(first.nameServerAddress());
         assertEquals(Collections.nCopies(4, 90L), sizes("slow-copies"));
     }
 

@@ -11,7 +11,6 @@ import io.apogeemq.common.Live;
 import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
-import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.server.StandaloneServer;
 import java.nio.file.Path;
@@ -60,7 +59,6 @@ class EverydayCommandsTest {
         for (int i = 0; i < messages; i++) {
             assertDone(run("sendMessage", "-t", topic, "-p", "m" + i));
         }
-        Dispatch.await(first.nameServerAddress());
     }
 
     @Test

@@ -8,7 +8,6 @@ import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.e2e.Dispatch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +29,6 @@ class StatusCommandsTest {
             cluster.done("sendMessage -t orders -p x -b broker-a -i 0");
             cluster.done("sendMessage -t orders -p x -b broker-b -i 0");
             cluster.done("sendMessage -t %DLQ%idle -p x -b broker-a -i 0");
-            Dispatch.await(cluster.nameServer());
 
             assertLines(
                     cluster.done("groupList"),
@@ -91,7 +89,6 @@ class StatusCommandsTest {
             admin.cluster()
                     .masters()
                     .forEach(it -> admin.cluster().contents(it.address()).updateTopics(retries));
-            Dispatch.await(cluster.nameServer());
 
             assertTrue(
                     BrokerBacklog.ofAll(admin, new Fanout(), admin.groups().names().size())

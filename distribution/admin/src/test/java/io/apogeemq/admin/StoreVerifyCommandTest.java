@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.Live;
-import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.admin.VerifyStoreStatus;
@@ -44,7 +43,6 @@ class StoreVerifyCommandTest {
             CommandLineRun sent = run("sendMessage", "-t", "verified", "-p", "message " + i);
             assertEquals(0, sent.exitCode(), sent.err());
         }
-        Dispatch.await(server.nameServerAddress());
     }
 
     @AfterEach

@@ -9,7 +9,6 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import io.apogeemq.e2e.Deadline;
-import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.server.StandaloneServer;
 import java.nio.file.Path;
@@ -181,7 +180,6 @@ class BenchLoadsTest {
 
     /** The messages of each broker that has any. */
     private Map<String, Long> stored() {
-        Dispatch.await(first.nameServerAddress());
         return admin.topics().stats(topic).offsetTable().entrySet().stream()
                 .filter(it -> it.getValue().maxOffset() > 0)
                 .collect(

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.topic.TopicConfig;
-import io.apogeemq.e2e.Dispatch;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.transport.EventLoops;
@@ -60,7 +59,6 @@ class BenchTopicsTest {
                 run("bench --topics 3 -q 2 -t Kept --keepTopics -c 1 -w 64 --seconds 1 --warmUp 0");
 
         assertEquals(0, run.exitCode(), run::toString);
-        Dispatch.await(server.nameServerAddress());
         assertEquals(3, topics("Kept").size());
         for (String topic : topics("Kept")) {
             assertDone(run("queryMsgByOffset -b broker-a -o 0 -i 0 -t " + topic));

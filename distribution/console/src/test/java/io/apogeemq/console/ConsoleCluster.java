@@ -20,8 +20,10 @@ import io.apogeemq.console.roster.Roster;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.protocol.inspect.NodeState;
 import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.store.file.StoreFiles;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.nio.file.Path;
@@ -146,7 +148,10 @@ public final class ConsoleCluster implements AutoCloseable {
         words.forEach(word -> all.put(word.split("=", 2)[0], word));
         var values = BrokerConfigKeys.SCHEMA.resolver().words(List.copyOf(all.values())).resolve();
         var broker =
-                new BrokerServer(BrokerConfig.of(values, Optional.empty(), home.resolve(name)), io);
+                new BrokerServer(
+                        BrokerConfig.of(values, Optional.empty(), home.resolve(name)),
+                        Machine.of(io).awaitingDispatch(),
+                        StoreFiles.onDisk());
         brokers.put(name, broker);
         broker.start();
         String address = all.get("brokerIP1").split("=", 2)[1] + ":" + broker.port();

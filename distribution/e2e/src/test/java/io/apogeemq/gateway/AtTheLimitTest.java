@@ -36,6 +36,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.server.GrpcStart;
+import io.apogeemq.store.file.StoreFiles;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -96,7 +97,12 @@ class AtTheLimitTest {
                         "diskSpaceReserve=0",
                         "storePathRootDir=" + home.resolve("store"));
         ConfigValues values = BrokerConfigKeys.SCHEMA.resolver().words(settings).resolve();
-        broker = opened(new BrokerServer(BrokerConfig.of(values, Optional.empty(), home), loops));
+        broker =
+                opened(
+                        new BrokerServer(
+                                BrokerConfig.of(values, Optional.empty(), home),
+                                Machine.of(loops).awaitingDispatch(),
+                                StoreFiles.onDisk()));
         broker.start();
         gateway = opened(GrpcStart.open(broker, loops));
         gateway.start().join();

@@ -45,7 +45,7 @@ class BroadcastFailoverTest {
             BrokerServer first = cluster.servers.startElected("first", settings);
             cluster.servers.awaitMaster(first, 0);
             BrokerServer second = cluster.servers.startElected("second", settings);
-            cluster.servers.awaitSuccessor(first);
+            cluster.servers.awaitMaster(first, 1);
             cluster.admin.groups().update(first.address(), broadcasting("G").build());
             cluster.topic("T", 2, first);
             Gateway going = cluster.gatewayOf(first);

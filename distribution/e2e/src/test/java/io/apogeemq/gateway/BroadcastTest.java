@@ -78,7 +78,6 @@ class BroadcastTest {
     /** A client begins at the end of a queue that has nothing newer, so that end must be up to date. */
     private static void sendEarlier(String topic, String... bodies) {
         send(topic, bodies);
-        List.of(a, b).forEach(cluster.servers::awaitDispatched);
         letItAge();
     }
 
@@ -240,7 +239,6 @@ class BroadcastTest {
         try (var stuck = Listener.start(gateway, name, name);
                 var healthy = Listener.start(gateway, name, name)) {
             send(name, "1", "2", "3");
-            cluster.servers.awaitDispatched(a); // an open batch would hold up the rest
 
             Message first = stuck.stubs.receive(stuck.from(name).setBatchSize(1), 1).get(0);
             stuck.expect(name);

@@ -92,7 +92,7 @@ class ChangingClientsTest {
             BrokerServer first = cluster.servers.startElected("first", settings);
             cluster.servers.awaitMaster(first, 0);
             BrokerServer second = cluster.servers.startElected("second", settings);
-            cluster.servers.awaitSuccessor(first);
+            cluster.servers.awaitMaster(first, 1);
             cluster.topic("T", 1, first);
             var producer = clients.producer();
             OurClients.send(producer, "T", 0, 10);

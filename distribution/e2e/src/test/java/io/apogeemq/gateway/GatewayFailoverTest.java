@@ -38,7 +38,7 @@ class GatewayFailoverTest {
             BrokerServer first = cluster.servers.startElected("first", settings);
             cluster.servers.awaitMaster(first, 0);
             BrokerServer second = cluster.servers.startElected("second", settings);
-            cluster.servers.awaitSuccessor(first);
+            cluster.servers.awaitMaster(first, 1);
             cluster.topic("T", 1, first);
             try (var client = new Stubs(cluster.gatewayOf(second))) {
                 client.send(message("T", "before"));

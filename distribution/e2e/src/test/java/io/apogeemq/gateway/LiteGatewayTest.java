@@ -79,7 +79,7 @@ class LiteGatewayTest {
             BrokerServer first = cluster.servers.startElected("first", settings);
             cluster.servers.awaitMaster(first, 0);
             BrokerServer second = cluster.servers.startElected("second", settings);
-            cluster.servers.awaitSuccessor(first);
+            cluster.servers.awaitMaster(first, 1);
             create(cluster, first);
             try (var client = new Stubs(cluster.gatewayOf(second))) {
                 var one = receiving("G", "T", "group").setBatchSize(1);

@@ -83,7 +83,7 @@ class MovingClientsTest {
             BrokerServer first = cluster.servers.startElected("first", settings);
             cluster.servers.awaitMaster(first, 0);
             BrokerServer second = cluster.servers.startElected("second", settings);
-            cluster.servers.awaitSuccessor(first);
+            cluster.servers.awaitMaster(first, 1);
             cluster.topic("T", 1, first);
             cluster.topic("Other", 1, first);
             try (var client = new Stubs(cluster.gatewayOf(second))) {
@@ -91,7 +91,7 @@ class MovingClientsTest {
                 cluster.servers.skip(WORK);
                 // The skip looks like silence, for which the slave may lose its connection.
                 client.send(message("Other", "waits for the slave"));
-                cluster.servers.awaitSuccessor(first);
+                cluster.servers.awaitMaster(first, 1);
 
                 first.handOver();
                 cluster.servers.awaitMaster(second, 0);

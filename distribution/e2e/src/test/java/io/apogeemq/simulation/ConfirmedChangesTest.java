@@ -210,7 +210,7 @@ class ConfirmedChangesTest extends ScriptedSites {
         a = east.startElected("a").address();
         east.awaitMaster(east.member("a"), 0);
         b = east.startElected("b").address();
-        east.awaitSuccessor(east.member("a"));
+        east.awaitMaster(east.member("a"), 1);
         consumeTo(1, "First", 1); // the slave has its tables
     }
 

@@ -30,7 +30,7 @@ class ElectableMembersTest extends ScriptedSites {
         east.stop("backup");
         BrokerHost restored = east.startElected("backup");
         awaitNoElection();
-        east.awaitSuccessor(east.startElected("a"));
+        east.awaitMaster(east.startElected("a"), 1);
         east.stop("a");
 
         east.awaitMaster(restored, 0);
@@ -50,7 +50,7 @@ class ElectableMembersTest extends ScriptedSites {
         east.awaitMaster(restored, 0);
         BrokerHost other = east.startElected("a");
 
-        east.awaitSuccessor(restored);
+        east.awaitMaster(restored, 1);
         eventually(() -> assertEquals(20, east.messages(other)));
     }
 
@@ -61,7 +61,7 @@ class ElectableMembersTest extends ScriptedSites {
         stopLastSlave("b");
         east.copy("b", "backup");
         east.startElected("b", TWO_COPIES);
-        east.awaitSuccessor(master);
+        east.awaitMaster(master, 1);
         Path generation = BrokerHost.STORE.resolve("brokerIdentity-generation");
         east.disk("backup").writeForced(generation, east.disk("b").bytesOf(generation));
         send(east, 5);
@@ -81,7 +81,7 @@ class ElectableMembersTest extends ScriptedSites {
         stopLastSlave("b");
         east.copy("b", "backup");
         east.startElected("b");
-        east.awaitSuccessor(master);
+        east.awaitMaster(master, 1);
         send(east, 20);
         east.stopAll();
     }
@@ -103,7 +103,7 @@ class ElectableMembersTest extends ScriptedSites {
         east.stop("copy");
         east.disk("copy").remove(BrokerHost.STORE.resolve("brokerIdentity"));
         east.startElected("copy");
-        east.awaitSuccessor(master);
+        east.awaitMaster(master, 1);
     }
 
     @Test
@@ -113,13 +113,13 @@ class ElectableMembersTest extends ScriptedSites {
         east.awaitMaster(master, 2);
         send(east, 20);
         east.stop("b");
-        east.awaitSuccessor(master);
+        east.awaitMaster(master, 1);
         send(east, 20);
         stopLastSlave("c");
         east.stop("a");
 
         east.startElected("b", TWO_COPIES);
-        east.awaitSuccessor(east.startElected("c", TWO_COPIES));
+        east.awaitMaster(east.startElected("c", TWO_COPIES), 1);
 
         send(east, 5);
         assertEquals(sent, east.consume(sent.size()));
@@ -153,7 +153,7 @@ class ElectableMembersTest extends ScriptedSites {
         assertEquals(live, east.consume("Live", live).size());
 
         east.disk("a").fillTo(95);
-        east.awaitSuccessor(east.member("b"));
+        east.awaitMaster(east.member("b"), 1);
         assertTrue(hasFirstFile("a"));
         send(east, 5);
         assertEquals(sent, east.consume(sent.size()));

@@ -30,7 +30,7 @@ class ElectedMasterTest extends ScriptedSites {
         east.awaitMaster(b, 0);
         send(east, 300);
         east.startElected("a");
-        east.awaitSuccessor(b);
+        east.awaitMaster(b, 1);
         send(east, 10);
         east.stop("b");
         east.awaitMaster(a, 0);
@@ -123,7 +123,7 @@ class ElectedMasterTest extends ScriptedSites {
         east.awaitMaster(a, 0);
         createFourQueues();
         BrokerHost b = east.startElected("b");
-        east.awaitSuccessor(a);
+        east.awaitMaster(a, 1);
         assertEquals(List.of(0, 1), lock(a, "first", 0, 1));
         assertEquals(Optional.empty(), east.lock(a, "x".repeat(2000), 3));
         east.unlock(a, "first", 1);

@@ -24,7 +24,7 @@ class FlowFailoverTest extends ScriptedSites {
         flow.pause(a.address(), "early", "T");
         flow.pause(a.address(), "resumed", "T");
         BrokerHost b = east.startElected("b");
-        east.awaitSuccessor(a);
+        east.awaitMaster(a, 1);
         flow.updateTopicQuota(a.address(), "T", any -> QUOTA);
         flow.pause(a.address(), "late", "T");
         flow.updateGroupQuota(a.address(), "late", any -> QUOTA);

@@ -104,7 +104,7 @@ class LagFailoverTest extends ScriptedSites {
         eventually(() -> east.admin(east.election(1)));
         east.awaitMaster(east.member("a"), 0);
         east.startElected("b", SETTINGS);
-        east.awaitSuccessor(east.member("a"));
+        east.awaitMaster(east.member("a"), 1);
     }
 
     private void failAll() {

@@ -39,7 +39,7 @@ class MemberHealthTest extends ScriptedSites {
         BrokerHost first = east.startElected("a");
         awaitGauge(first, "apogee_broker_master", 1);
         BrokerHost second = east.startElected("b");
-        east.awaitSuccessor(first);
+        east.awaitMaster(first, 1);
         until(() -> second.health().isReady());
         assertEquals(List.of(0.0), gauge(second.server(), "apogee_broker_master"));
         double epoch = gauge(first.server(), "apogee_broker_epoch").get(0);

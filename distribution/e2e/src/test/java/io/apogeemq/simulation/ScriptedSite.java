@@ -2,11 +2,9 @@ package io.apogeemq.simulation;
 
 import static io.apogeemq.simulation.ScriptedCluster.FOR_GOOD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.message.MessageExt;
@@ -14,6 +12,7 @@ import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.RecordDecoder;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -32,7 +31,6 @@ import io.apogeemq.remoting.server.ProcessorTable;
 import io.apogeemq.remoting.transport.EventLoops;
 import io.apogeemq.store.crash.SimulatedDisk;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -142,7 +140,7 @@ final class ScriptedSite implements AutoCloseable {
     void startPair(String... settings) {
         awaitMaster(startElected("a", settings), 0);
         startElected("b", settings);
-        awaitSuccessor(member("a"));
+        awaitMaster(member("a"), 1);
     }
 
     private static String[] with(String[] settings, String... defaults) {
@@ -182,30 +180,13 @@ final class ScriptedSite implements AutoCloseable {
                 .size();
     }
 
-    /** A new master without slaves may still refuse changes, until the controller answers its next heartbeat. */
+    /** Waits until this member is the master of a set that is {@link Readiness ready}. */
     void awaitMaster(BrokerHost broker, int slaves) {
         time.retry(
-                () -> {
-                    HaStatus status = status(broker);
-                    assertTrue(status.isMaster(), status::toString);
-                    assertEquals(slaves, status.inSyncReplicas(), status::toString);
-                    assertEquals(1, broker.server().registeredCount());
-                });
-    }
-
-    /** Waits until the controllers could elect the only slave of this master. */
-    void awaitSuccessor(BrokerHost master) {
-        awaitMaster(master, 1);
-        Path incomplete = MemberStore.incompleteMarker(BrokerHost.STORE.resolve("config"));
-        time.retry(
-                () -> {
-                    assertEquals(2, inSync());
-                    for (BrokerHost member : members.values()) {
-                        assertFalse(
-                                member.isRunning() && member.disk().has(incomplete),
-                                member + " lacks the tables");
-                    }
-                });
+                () ->
+                        assertEquals(
+                                Readiness.READY,
+                                new Readiness(client).state(broker.address(), slaves)));
     }
 
     /** Asks for an election as a broker does, and returns why there is none. */

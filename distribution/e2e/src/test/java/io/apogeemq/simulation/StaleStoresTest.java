@@ -79,7 +79,7 @@ class StaleStoresTest extends ScriptedSites {
         east.copy("b", "restored");
         east.awaitMaster(master, 0);
         BrokerHost successor = east.startElected("b");
-        east.awaitSuccessor(master);
+        east.awaitMaster(master, 1);
         send(east, 40);
         int end = (int) east.status(master).logEnd();
         east.stop("a");
@@ -123,7 +123,7 @@ class StaleStoresTest extends ScriptedSites {
         east.admin("deleteTopic -c Cluster -t Orders");
         east.expireFirstFile(master);
         BrokerHost successor = east.startElected("b", settings);
-        east.awaitSuccessor(master);
+        east.awaitMaster(master, 1);
 
         east.stop("a");
         east.awaitMaster(successor, 0);

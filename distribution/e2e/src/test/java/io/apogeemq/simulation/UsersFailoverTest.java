@@ -24,10 +24,12 @@ import org.junit.jupiter.api.Test;
 
 /** Users, and their revocation, outlive their master. */
 class UsersFailoverTest extends ScriptedSites {
+    private static final String OF_THE_FIXTURE =
+            RequestCode.GET_BROKER_HA_STATUS + "," + RequestCode.GET_BROKER_CONFIG;
     private static final String[] SETTINGS = {
         "authorizationEnabled=true",
-        "authenticationWhitelist=" + RequestCode.GET_BROKER_HA_STATUS, // for the fixture
-        "authorizationWhitelist=" + RequestCode.GET_BROKER_HA_STATUS,
+        "authenticationWhitelist=" + OF_THE_FIXTURE,
+        "authorizationWhitelist=" + OF_THE_FIXTURE,
         "initAuthenticationUser={\"username\":\"first\",\"password\":\"hush-first\"}",
         "innerClientAuthenticationCredentials={\"accessKey\":\"inner\",\"secretKey\":\"hush-inner\"}"
     };
@@ -36,7 +38,7 @@ class UsersFailoverTest extends ScriptedSites {
     void revokedUsersStayRevokedAfterAFailoverARestartAndARestore() {
         BrokerHost a = startMasterWithUserEarly(); // who reaches the slave with the tables
         BrokerHost b = east.startElected("b", SETTINGS);
-        east.awaitSuccessor(a);
+        east.awaitMaster(a, 1);
         until(() -> isKnown("early", b));
         // This user reaches it through the log.
         done("early", a, "createUser -u late -p hush-late -t Super");
@@ -96,7 +98,7 @@ class UsersFailoverTest extends ScriptedSites {
             var half = Map.of("TRAN_MSG", "true", "PGROUP", Producers.GROUP);
             succeed(application, next == a ? b : a, east.message("Orders", half, "m"));
             east.admin(east.election(next == a ? 1 : 2));
-            east.awaitSuccessor(next);
+            east.awaitMaster(next, 1);
         }
 
         eventually(
@@ -115,7 +117,7 @@ class UsersFailoverTest extends ScriptedSites {
     private BrokerHost startMasterWithUserEarly() {
         BrokerHost a = east.startElected("a", SETTINGS);
         east.awaitMaster(a, 0);
-        eventually(() -> done("first", a, "createUser -u early -p hush-early -t Super"));
+        done("first", a, "createUser -u early -p hush-early -t Super");
         return a;
     }
 

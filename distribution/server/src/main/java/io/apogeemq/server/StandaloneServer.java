@@ -13,7 +13,9 @@ import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.AccessKeys;
+import io.apogeemq.remoting.machine.Machine;
 import io.apogeemq.remoting.transport.EventLoops;
+import io.apogeemq.store.file.StoreFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,7 +62,7 @@ public final class StandaloneServer implements AutoCloseable {
     }
 
     /**
-     * Starts both servers, without an HTTP port.
+     * Starts both servers for a test: without an HTTP port, and with {@link Machine#awaitingDispatch}.
      *
      * @param home the directory whose {@code data/} is the default location for files
      * @param nameServerPort 0: any free port
@@ -76,7 +78,7 @@ public final class StandaloneServer implements AutoCloseable {
                 0,
                 brokerValues,
                 file,
-                false,
+                true,
                 log::warn,
                 (broker, loops) -> {});
     }
@@ -109,7 +111,7 @@ public final class StandaloneServer implements AutoCloseable {
             Consumer<String> warn,
             BiConsumer<BrokerServer, EventLoops> preparation) {
         return start(
-                home, nameServerPort, externalPort, brokerValues, file, true, warn, preparation);
+                home, nameServerPort, externalPort, brokerValues, file, false, warn, preparation);
     }
 
     private static StandaloneServer start(
@@ -118,7 +120,7 @@ public final class StandaloneServer implements AutoCloseable {
             int externalPort,
             ConfigValues given,
             Optional<Path> file,
-            boolean isMonitored,
+            boolean isForTests,
             Consumer<String> warn,
             BiConsumer<BrokerServer, EventLoops> preparation) {
         BrokerConfig.of(given, file, home); // reports invalid settings before anything starts
@@ -131,14 +133,16 @@ public final class StandaloneServer implements AutoCloseable {
         try {
             EventLoops loops = parts.add(BrokerMain.ioThreads(brokerValues, warn));
             MonitoringPort monitoring = parts.add(new MonitoringPort(loops, BrokerMain.STARTING));
-            if (isMonitored) {
+            if (!isForTests) {
                 monitoring.open(brokerValues, MetricsKeys.PORT);
             }
             NamesrvServer nameServer = parts.add(new NamesrvServer(namesrvConfig, loops));
             nameServer.start();
             BrokerConfig brokerConfig =
                     BrokerConfig.of(withNameServer(brokerValues, nameServer.port()), file, home);
-            BrokerServer broker = parts.add(new BrokerServer(brokerConfig, loops));
+            Machine machine = isForTests ? Machine.of(loops).awaitingDispatch() : Machine.of(loops);
+            BrokerServer broker =
+                    parts.add(new BrokerServer(brokerConfig, machine, StoreFiles.onDisk()));
             nameServer.useRules(broker::accessRules);
             passOnChanges(broker, nameServer);
             broker.start();

@@ -71,7 +71,7 @@ final class Servers implements AutoCloseable {
             loops = new EventLoops("embedded-broker-io", 1, EventLoops.Transport.NIO, tls);
             stops.push(loops::close);
             loops.tls().prepare();
-            machine = new FastForwardMachine(Machine.of(loops));
+            machine = new FastForwardMachine(Machine.of(loops).awaitingDispatch());
 
             var listening = Map.of("bindAddress", LOOPBACK, "listenPort", "0");
             var nameServer = new NamesrvServer(NamesrvConfig.of(directory, listening), loops);

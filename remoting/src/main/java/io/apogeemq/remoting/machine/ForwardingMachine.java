@@ -28,6 +28,11 @@ public abstract class ForwardingMachine implements Machine {
     }
 
     @Override
+    public boolean readsAwaitDispatch() {
+        return inner.readsAwaitDispatch();
+    }
+
+    @Override
     public Credentials credentials() {
         return inner.credentials();
     }

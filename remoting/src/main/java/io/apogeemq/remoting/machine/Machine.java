@@ -45,6 +45,21 @@ public interface Machine extends Loops {
         return own.isPresent() ? new SigningMachine(this, own) : this;
     }
 
+    /** This machine for a broker in a test, on which {@link #readsAwaitDispatch} holds. */
+    default Machine awaitingDispatch() {
+        return new ForwardingMachine(this) {
+            @Override
+            public boolean readsAwaitDispatch() {
+                return true;
+            }
+        };
+    }
+
+    /** Whether a broker may block its io threads so that each request sees all acknowledged messages. */
+    default boolean readsAwaitDispatch() {
+        return false;
+    }
+
     /** With which its clients sign. */
     default Credentials credentials() {
         return Credentials.NONE;

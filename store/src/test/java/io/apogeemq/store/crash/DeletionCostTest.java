@@ -51,7 +51,7 @@ class DeletionCostTest {
     /** Each queue has grown since the list of queues was written. */
     private static OldStore filled(Kind kind) throws IOException {
         OldStore old = new OldStore(kind, QUEUES);
-        StoreFixture.append(old.store, "gone", 0, "body");
+        StoreFixture.appendWithoutWaiting(old.store, "gone", 0, "body");
         old.send(3 * QUEUES, 0, QUEUES);
         old.rest();
         old.send(QUEUES, 0, QUEUES);

@@ -2,7 +2,6 @@ package io.apogeemq.store.replica;
 
 import static io.apogeemq.common.Deadlines.PATIENCE;
 import static io.apogeemq.store.StoreFixture.append;
-import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.bodies;
 import static io.apogeemq.store.StoreFixture.config;
 import static io.apogeemq.store.StoreFixture.copyTree;
@@ -36,7 +35,6 @@ class ReplicaStateTest {
             append(store, "t", 1, "old");
             long below = append(store, "other", 0, "kept").physicalOffset();
             append(store, "t", 0, "new");
-            awaitDispatched(store);
 
             store.deleteTopicBelow("t", below)
                     .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
@@ -65,7 +63,6 @@ class ReplicaStateTest {
             append(store, "t", 0, "old");
             long below = append(store, "other", 0, "kept").physicalOffset();
             end = append(store, "t", 0, "new").physicalOffset();
-            awaitDispatched(store);
             store.deleteTopicBelow("t", below)
                     .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
                     .join();
@@ -116,7 +113,6 @@ class ReplicaStateTest {
     void keepsRaisedOffsetsOfEmptyQueues() throws IOException {
         try (MessageStore store = open(config(root.resolve("store")))) {
             append(store, "t", 0, "one");
-            awaitDispatched(store);
 
             store.raiseNextOffsets(
                     List.of(new NextOffset("t", 1, 70), new NextOffset("empty", 2, 5)));

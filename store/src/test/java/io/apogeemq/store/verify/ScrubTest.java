@@ -1,6 +1,7 @@
 package io.apogeemq.store.verify;
 
 import static io.apogeemq.store.StoreFixture.append;
+import static io.apogeemq.store.StoreFixture.appendWithoutWaiting;
 import static io.apogeemq.store.StoreFixture.awaitDispatched;
 import static io.apogeemq.store.StoreFixture.config;
 import static io.apogeemq.store.StoreFixture.message;
@@ -97,7 +98,7 @@ class ScrubTest {
             fill(store, 1);
             for (int records = 2; records <= 4; records++) {
                 store.limitConfirmed(store.offsets().max());
-                append(store, "t0", 0, "the latest");
+                appendWithoutWaiting(store, "t0", 0, "the latest");
                 store.confirmUpTo(store.offsets().max());
 
                 assertEquals(records, verify(store).records());
@@ -111,7 +112,7 @@ class ScrubTest {
             fill(store, 10);
             long end = store.offsets().max();
             store.limitConfirmed(end);
-            append(store, "t0", 0, "not dispatched");
+            appendWithoutWaiting(store, "t0", 0, "not dispatched");
 
             ScrubStatus status = verify(store);
 

@@ -563,7 +563,6 @@ class StoreVerifierTest {
             for (int i = 0; i < 20; i++) {
                 append(store, "t", 0, "newer " + i);
             }
-            awaitDispatched(store);
             copyTree(root, crashed);
         }
 

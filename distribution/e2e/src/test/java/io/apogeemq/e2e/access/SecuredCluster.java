@@ -123,7 +123,10 @@ final class SecuredCluster implements AutoCloseable {
         EventLoops loops = replace(name, settings);
         var server =
                 new BrokerServer(
-                        config, Machine.of(loops), new FillingDisk(), seat.apply(config.values()));
+                        config,
+                        Machine.of(loops).awaitingDispatch(),
+                        new FillingDisk(),
+                        seat.apply(config.values()));
         keep(name, server::close, loops);
         server.start();
         return server;

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendStatus;
@@ -25,6 +24,7 @@ import io.apogeemq.common.topic.Quota;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.LogDamage;
 import io.apogeemq.e2e.OurClients;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.e2e.Received;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
@@ -84,9 +84,9 @@ class SecuredFailoverTest {
                                             .map(cluster::address)
                                             .collect(Collectors.joining(";")));
             cluster.startBroker("a", elected);
-            awaitMaster(admin, cluster.address("a"));
+            new Readiness(admin).await(cluster.address("a"), 0);
             cluster.startBroker("b", elected);
-            await("b can take over", () -> inSync(admin, cluster.address("n0")) == 2);
+            new Readiness(admin).await(cluster.address("a"), 1);
             prepare(admin, cluster.address("a"));
             Producer producer = clients.producer(it -> it.credentials(APP).tls(tls));
             send(producer, 20);
@@ -100,7 +100,7 @@ class SecuredFailoverTest {
                                             .metadata(cluster.address("n0"))
                                             .controllerLeaderId()));
             cluster.stop("a");
-            awaitMaster(admin, cluster.address("b"));
+            new Readiness(admin).await(cluster.address("b"), 0);
             send(producer, 20);
 
             Producer revoked = clients.producer(it -> it.credentials(REVOKED).tls(tls));
@@ -120,9 +120,7 @@ class SecuredFailoverTest {
             received.awaitAll(acknowledged);
             assertEquals(acknowledged, received.timesByKey().keySet());
             cluster.startBroker("a", elected);
-            await(
-                    "a follows b",
-                    () -> admin.cluster().haStatus(cluster.address("b")).inSyncReplicas() == 1);
+            new Readiness(admin).await(cluster.address("b"), 1);
 
             // The first record that names a topic is one of the journal, which only servers may
             // read.
@@ -147,10 +145,10 @@ class SecuredFailoverTest {
                             .with("enableControllerMode", "true")
                             .with("controllerAddr", cluster.address("n0"));
             cluster.startBroker("a", elected.with("preferredMaster", "true"));
-            awaitMaster(admin, cluster.address("a"));
+            new Readiness(admin).await(cluster.address("a"), 0);
             prepare(admin, cluster.address("a"));
             cluster.startBroker("b", elected);
-            await("b follows", () -> inSync(admin, cluster.address("n0")) == 2);
+            new Readiness(admin).await(cluster.address("a"), 1);
             String slave = cluster.address("b");
 
             await(
@@ -201,7 +199,7 @@ class SecuredFailoverTest {
                             .with("controllerAddr", cluster.address("n0"));
             cluster.startBroker("a", elected);
             String old = cluster.address("a");
-            awaitMaster(admin, old);
+            new Readiness(admin).await(old, 0);
             prepare(admin, old);
             byte[] heartbeat =
                     """
@@ -214,10 +212,7 @@ class SecuredFailoverTest {
                             .isSuccess());
             // Unlike electMaster, this never replaces a master that is slow to resign.
             cluster.startBroker("b", elected.with("preferredMaster", "true"));
-            awaitMaster(admin, cluster.address("b"));
-            await(
-                    "a follows b",
-                    () -> admin.cluster().haStatus(cluster.address("b")).inSyncReplicas() == 1);
+            new Readiness(admin).await(cluster.address("b"), 1);
             assertTrue(getsCheck(old, server));
 
             admin.users().delete(cluster.address("b"), REVOKED.accessKey());
@@ -282,25 +277,6 @@ class SecuredFailoverTest {
                 RequestCode.SEND_MESSAGE_V2,
                 header.asV2(MessageProperties.builder().build().encode()),
                 new byte[1]);
-    }
-
-    private static int inSync(AdminClient admin, String controller) {
-        var group =
-                admin.controllers()
-                        .groups(controller, List.of("group"))
-                        .replicasInfoTable()
-                        .get("group");
-        return group == null ? 0 : group.inSyncReplicas().size();
-    }
-
-    private static void awaitMaster(AdminClient admin, String address) {
-        await(
-                address + " leads",
-                () ->
-                        admin.cluster().masters().stream()
-                                .map(BrokerNode::address)
-                                .toList()
-                                .equals(List.of(address)));
     }
 
     private static void prepare(AdminClient admin, String master) {

@@ -18,6 +18,7 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.LogDamage;
 import io.apogeemq.e2e.OurClients;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.remoting.client.Caller;
 import io.apogeemq.remoting.client.Response;
 import io.apogeemq.remoting.code.RequestCode;
@@ -99,7 +100,7 @@ class SecuredStartTest {
                                 cluster.nameServers(), it -> it.credentials(ADMIN).tls(tls));
                 OurClients clients = new OurClients(cluster.nameServers())) {
             String master = cluster.address("a");
-            await("b follows a", () -> admin.cluster().haStatus(master).inSyncReplicas() == 1);
+            new Readiness(admin).await(master, 1);
             admin.topics()
                     .update(master, TopicConfig.of("Orders", 1, 1, QueuePermission.READ_WRITE));
             Producer producer = clients.producer(it -> it.credentials(ADMIN).tls(tls));

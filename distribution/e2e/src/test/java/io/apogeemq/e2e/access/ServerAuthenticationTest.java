@@ -19,6 +19,7 @@ import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.OurClients;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.e2e.Received;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -125,7 +126,7 @@ class ServerAuthenticationTest {
     /** A synchronous master acknowledges only what its slave has. */
     private void assertReplicates() {
         String master = cluster.address("master");
-        await("the slave is in sync", () -> admin.cluster().haStatus(master).inSyncReplicas() == 1);
+        new Readiness(admin).await(master, 1);
         await("both are registered", () -> admin.cluster().brokers().size() == 2);
         createTopic(master);
         try (Producer producer = producer()) {

@@ -131,7 +131,7 @@ class S3ArchiveIT {
         BrokerServer a = group.startElected("a", words(place));
         group.awaitMaster(a, 0);
         BrokerServer b = group.startElected("b", words(place));
-        group.awaitSuccessor(a);
+        group.awaitMaster(a, 1);
         createTopicAndArchive(a.address());
         s3.freeze();
         sendAndAwaitUpload(a.address());
@@ -239,7 +239,7 @@ class S3ArchiveIT {
     }
 
     private void awaitArchived(String master) {
-        until(() -> rows(master).get("dispatchBehindBytes").equals("0"));
+
         until(() -> status(master).topics().get(0).waitingMessages() == 0);
     }
 

@@ -5,6 +5,7 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import java.nio.file.Path;
@@ -79,12 +80,9 @@ public final class ElectedPair implements AutoCloseable {
     /** Waits until both are in sync, and returns the master. */
     public ServerProcess awaitWhole() {
         String master =
-                await(it -> it.inSyncReplicas().size() == 2 && leadsTheOther(it.masterAddress()));
+                new Readiness(admin)
+                        .awaitWhole(brokers.stream().map(ServerProcess::address).toList());
         return brokers.stream().filter(it -> it.address().equals(master)).findAny().orElseThrow();
-    }
-
-    private boolean leadsTheOther(String address) {
-        return !address.isEmpty() && admin.cluster().haStatus(address).inSyncReplicas() == 1;
     }
 
     /**

@@ -135,7 +135,7 @@ class DoctorTest {
     void theControllerRemembersAReplicaSetThatTheNameServersDoNot() {
         try (BrokerGroup second = new BrokerGroup(directory.resolve("second"))) {
             servers.awaitMaster(servers.startElected("a"), 0);
-            servers.awaitMaster(
+            second.awaitMaster(
                     servers.startElected(
                             "b", "brokerName=b", "namesrvAddr=" + second.nameServers()),
                     0);
@@ -403,7 +403,7 @@ class DoctorTest {
         servers.awaitMaster(master, 0);
         patient.examined();
         String slave = servers.startElected("b", Patience.with()).address();
-        servers.awaitSuccessor(master);
+        servers.awaitMaster(master, 1);
         patient.examined();
 
         servers.stop("b");
@@ -439,7 +439,7 @@ class DoctorTest {
         BrokerServer master = servers.startElected("a", Patience.with());
         servers.awaitMaster(master, 0);
         BrokerServer slave = servers.startElected("b", Patience.with());
-        servers.awaitSuccessor(master);
+        servers.awaitMaster(master, 1);
         String started =
                 patient.admin().cluster().brokerStatus(slave.address()).get("bootTimestamp");
 
@@ -504,7 +504,7 @@ class DoctorTest {
         BrokerServer master = servers.startElected("a", Patience.with());
         servers.awaitMaster(master, 0);
         BrokerServer slave = servers.startElected("b", Patience.with());
-        servers.awaitSuccessor(master);
+        servers.awaitMaster(master, 1);
         Cluster cluster = patient.admin().cluster();
         String started = cluster.brokerStatus(master.address()).get("bootTimestamp");
 

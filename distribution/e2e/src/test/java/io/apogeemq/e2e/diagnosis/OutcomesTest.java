@@ -210,7 +210,7 @@ class OutcomesTest {
         servers.awaitMaster(master, 0);
         String slave =
                 servers.startElected("b", Patience.with("defaultTopicQueueNums=3")).address();
-        servers.awaitSuccessor(master);
+        servers.awaitMaster(master, 1);
 
         assertEquals(slave, warning("unlike-settings", "externalAddress").about().address());
         assertTrue(patient.run("doctor").out().contains("defaultTopicQueueNums"));

@@ -3,6 +3,7 @@ package io.apogeemq.e2e.failover;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.apogeemq.client.admin.AdminClient;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.node.ClusterPlan;
 import io.apogeemq.node.Plan;
 import io.apogeemq.remoting.client.HostAndPort;
@@ -40,10 +41,7 @@ public record ControllersView(ThreeNodes nodes, AdminClient admin) {
 
         private boolean isInSync(ClusterPlan.ReplicaSet set) {
             Group group = data.replicasInfoTable().get(set.brokerName());
-            return group != null
-                    && !group.masterAddress().isEmpty()
-                    && group.inSyncReplicas().stream().filter(it -> it.alive()).count()
-                            == set.nodes().size();
+            return group != null && Readiness.isReady(group, set.nodes().size() - 1);
         }
 
         List<String> nodesBehind() {

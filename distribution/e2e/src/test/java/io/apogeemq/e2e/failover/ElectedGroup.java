@@ -6,6 +6,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.OsProcess;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.replica.HaStatus;
@@ -111,9 +112,7 @@ final class ElectedGroup implements AutoCloseable {
         SyncStateData.Group whole =
                 await(
                         "all members are in sync",
-                        it ->
-                                it.inSyncReplicas().size() == MEMBERS
-                                        && leadsAll(it.masterAddress()));
+                        it -> Readiness.isReady(it, MEMBERS - 1) && leadsAll(it.masterAddress()));
         return brokerAt(whole.masterAddress());
     }
 
@@ -158,11 +157,8 @@ final class ElectedGroup implements AutoCloseable {
     /** Waits for a slave that is in sync. */
     SyncStateData.Replica awaitSlave() {
         SyncStateData.Group state =
-                await("a slave is in sync", it -> it.inSyncReplicas().size() > 1);
-        return state.inSyncReplicas().stream()
-                .filter(member -> member.brokerId() != state.masterBrokerId())
-                .findFirst()
-                .orElseThrow();
+                await("a slave is in sync", it -> !Readiness.successors(it).isEmpty());
+        return Readiness.successors(state).get(0);
     }
 
     ServerProcess brokerAt(String address) {

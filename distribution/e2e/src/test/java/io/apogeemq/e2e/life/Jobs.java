@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.OsProcess;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.e2e.failover.Application;
 import io.apogeemq.e2e.failover.ThreeNodes;
 import io.apogeemq.e2e.journey.BusyCluster;
@@ -67,10 +68,7 @@ final class Jobs {
     private Runnable handOver() {
         List<SyncStateData.Group> sets = List.copyOf(nodes.controllers().sets().values());
         SyncStateData.Group set = sets.get(random.nextInt(sets.size()));
-        List<SyncStateData.Replica> slaves =
-                set.inSyncReplicas().stream()
-                        .filter(it -> it.brokerId() != set.masterBrokerId())
-                        .toList();
+        List<SyncStateData.Replica> slaves = Readiness.successors(set);
         if (slaves.isEmpty()) {
             return Event.NOTHING;
         }

@@ -184,7 +184,7 @@ final class MonitoredCluster implements AutoCloseable {
                 keep(
                         new BrokerServer(
                                 BrokerConfig.of(values, Optional.empty(), folder.resolve(FILLING)),
-                                Machine.of(loops),
+                                Machine.of(loops).awaitingDispatch(),
                                 disk));
         broker.start();
         monitoring.watch(broker::health, broker.metrics()::collect);

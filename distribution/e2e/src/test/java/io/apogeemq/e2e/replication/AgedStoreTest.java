@@ -266,7 +266,7 @@ class AgedStoreTest {
     private void addSlave() {
         group.awaitMaster(group.member("a"), 0);
         group.startElected("b", SETTINGS);
-        group.awaitSuccessor(group.member("a"));
+        group.awaitMaster(group.member("a"), 1);
     }
 
     private void restartWithoutDerivedFiles(String folder) throws IOException {

@@ -10,7 +10,6 @@ import io.apogeemq.client.producer.Producer;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.ApacheBroker;
-import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Nightly;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,9 +69,7 @@ class ApacheReplicationIT {
 
             apache.setRole("SLAVE", 1);
             apache.start();
-            Deadline.await(
-                    () -> group.status(ours).inSyncReplicas() == 1,
-                    () -> "not copied: " + group.status(ours));
+            group.awaitMaster(ours, 1);
             assertDone(
                     group.migrate(
                             ours.address(),

@@ -70,7 +70,7 @@ class ArchivingClusterTest {
         BrokerServer a = group.startElected("a", settings);
         group.awaitMaster(a, 0);
         BrokerServer b = group.startElected("b", settings);
-        group.awaitSuccessor(a);
+        group.awaitMaster(a, 1);
         createTopicAndArchive(a);
         Path away = Files.move(archive, directory.resolve("away"));
         send(10);
@@ -94,7 +94,7 @@ class ArchivingClusterTest {
         BrokerServer a = group.startElected("a", settings);
         group.awaitMaster(a, 0);
         BrokerServer b = group.startElected("b", settings);
-        group.awaitSuccessor(a);
+        group.awaitMaster(a, 1);
         createTopicAndArchive(a);
         List<ArchiveStatus.Topic> whole = status(a).topics();
 
@@ -310,7 +310,7 @@ class ArchivingClusterTest {
     }
 
     private void awaitArchived(BrokerServer master) {
-        until(() -> group.rows(master).get("dispatchBehindBytes").equals("0"));
+
         until(() -> status(master).topics().get(0).waitingMessages() == 0);
     }
 

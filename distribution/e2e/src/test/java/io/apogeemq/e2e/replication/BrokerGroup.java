@@ -9,7 +9,8 @@ import io.apogeemq.admin.CommandLineRun;
 import io.apogeemq.broker.BrokerConfig;
 import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.broker.config.BrokerConfigKeys;
-import io.apogeemq.broker.replication.MemberStore;
+import io.apogeemq.broker.config.ReplicationKeys;
+import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.TransactionChecker;
 import io.apogeemq.client.producer.TransactionProducer;
@@ -18,6 +19,7 @@ import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.e2e.Deadline;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.namesrv.controller.ControllerConfig;
@@ -32,6 +34,7 @@ import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
+import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.protocol.lock.LockBatchRequestBody;
 import io.apogeemq.remoting.protocol.lock.LockBatchResponseBody;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
@@ -75,6 +78,7 @@ public final class BrokerGroup implements AutoCloseable {
             new RemotingClient(
                     ClientConfig.DEFAULT, loops, ProcessorTable.NONE, ConnectionListener.NONE);
     private final NamesrvServer namesrv;
+    private final AdminClient admin;
     private final Map<String, BrokerServer> members = new ConcurrentHashMap<>(); // by folder
     private final Map<String, FillingDisk> disks = new ConcurrentHashMap<>(); // by folder
     private ControllerServer controller; // null: none
@@ -99,6 +103,7 @@ public final class BrokerGroup implements AutoCloseable {
         this.namesrv =
                 new NamesrvServer(NamesrvConfig.of(directory.resolve("namesrv"), settings), loops);
         namesrv.start();
+        this.admin = AdminClient.connect(nameServers());
     }
 
     public String nameServers() {
@@ -107,7 +112,9 @@ public final class BrokerGroup implements AutoCloseable {
 
     /** Starts a member with its files in a folder. */
     public BrokerServer start(String folder, String... settings) {
-        BrokerServer broker = new BrokerServer(config(folder, settings), machine, disk(folder));
+        BrokerServer broker =
+                new BrokerServer(
+                        config(folder, settings), machine.awaitingDispatch(), disk(folder));
         members.put(folder, broker);
         broker.start();
         return broker;
@@ -229,7 +236,7 @@ public final class BrokerGroup implements AutoCloseable {
     /** Stops the controller and then all members, so that none of them leaves the in-sync set. */
     public void stopAll() {
         stopController();
-        List.copyOf(members.keySet()).forEach(this::stop);
+        List.copyOf(members.keySet()).forEach(this::stopAtOnce);
     }
 
     private static String[] with(String[] settings, String... more) {
@@ -240,8 +247,47 @@ public final class BrokerGroup implements AutoCloseable {
         return members.get(folder);
     }
 
+    /** Stops a member. An elected master that has running slaves first waits until one could succeed it. */
     public void stop(String folder) {
+        BrokerServer member = members.get(folder);
+        if (controller != null && hasElectedPartner(member)) {
+            awaitServers()
+                    .alias("a successor of " + folder + ", or else use stopAtOnce")
+                    .ignoreExceptions()
+                    .until(
+                            () -> atController(nameOf(member)),
+                            set ->
+                                    !set.masterAddress().equals(member.address())
+                                            || !Readiness.successors(set).isEmpty());
+        }
+        stopAtOnce(folder);
+    }
+
+    /** Stops a member even if nobody could be elected in its place. */
+    public void stopAtOnce(String folder) {
         members.remove(folder).close();
+    }
+
+    private boolean hasElectedPartner(BrokerServer member) {
+        return isElected(member)
+                && members.values().stream()
+                        .anyMatch(
+                                it ->
+                                        it != member
+                                                && isElected(it)
+                                                && nameOf(it).equals(nameOf(member)));
+    }
+
+    private static boolean isElected(BrokerServer member) {
+        return member.settings().bool(ReplicationKeys.ENABLE_CONTROLLER_MODE);
+    }
+
+    private static String nameOf(BrokerServer member) {
+        return member.settings().text(BrokerConfigKeys.BROKER_NAME);
+    }
+
+    private SyncStateData.Group atController(String name) {
+        return admin.controllers().groups(controllers, List.of(name)).replicasInfoTable().get(name);
     }
 
     /** Runs a command of mqadmin that must succeed, and returns its output. */
@@ -278,47 +324,16 @@ public final class BrokerGroup implements AutoCloseable {
                 answer -> WireJson.read(answer.bodyBytes(), KvTable.class).table());
     }
 
-    /** A send is answered before its message is in its queue. This waits until all are there. */
-    public void awaitDispatched(BrokerServer broker) {
-        await().atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
-                .until(() -> rows(broker).get("dispatchBehindBytes").equals("0"));
-    }
-
-    /** Waits until the controller could elect the only slave of this master. */
-    public void awaitSuccessor(BrokerServer master) {
-        awaitMaster(master, 1);
-        List<String> inSync = awaitServers().until(this::inSyncMembers, it -> it.size() == 2);
-        members.forEach(
-                (folder, member) -> {
-                    if (inSync.stream().anyMatch(it -> it.contains("'" + member.address() + "'"))) {
-                        awaitTables(folder);
-                    }
-                });
-    }
-
-    /** A line for each, from the controller. It hears of a change later than the master knows it. */
-    List<String> inSyncMembers() {
-        return admin("getSyncStateSet", "-a", controllerAddress(), "-b", "group")
-                .lines()
-                .filter(it -> it.startsWith("InSyncReplica:"))
-                .toList();
-    }
-
-    /** A new or truncated store can't lead until it has copied the master's tables too. */
-    private void awaitTables(String folder) {
-        Path config = directory.resolve(folder).resolve("data/store/config");
-        awaitServers().until(() -> Files.notExists(MemberStore.incompleteMarker(config)));
-    }
-
+    /** Waits until this member is the master of a set that is {@link Readiness ready}. */
     public void awaitMaster(BrokerServer broker, int slaves) {
+        new Readiness(admin).await(broker.address(), slaves);
+    }
+
+    /** Waits until the controller could elect a slave, even if the site is fenced and so not ready. */
+    void awaitSuccessor() {
         awaitServers()
                 .ignoreExceptions()
-                .until(
-                        () ->
-                                status(broker).isMaster()
-                                        && status(broker).inSyncReplicas() == slaves
-                                        && broker.registeredCount() == 1);
+                .until(() -> atController("group"), set -> !Readiness.successors(set).isEmpty());
     }
 
     HaStatus status(BrokerServer broker) {
@@ -483,6 +498,7 @@ public final class BrokerGroup implements AutoCloseable {
 
     @Override
     public void close() {
+        admin.close();
         client.close();
         members.values().forEach(BrokerServer::close);
         if (controller != null) {

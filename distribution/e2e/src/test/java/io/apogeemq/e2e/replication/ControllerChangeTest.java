@@ -45,13 +45,13 @@ class ControllerChangeTest {
         BrokerServer first = start(before, "one");
         before.awaitMaster(first, 0);
         BrokerServer second = start(before, "two");
-        before.awaitSuccessor(first);
+        before.awaitMaster(first, 1);
         Traffic traffic = new Traffic(before.nameServers());
         sent = traffic.send(0, 20);
         before.stop(folder("one"));
         before.awaitMaster(second, 0);
         sent.addAll(traffic.send(20, 20));
-        Deadline.await(() -> view(before).inSyncReplicas().size() == 1, () -> "" + view(before));
+
         before.stop(folder("two"));
         for (String member : ports.keySet()) { // Apache's broker leaves only the id
             delete(member, "brokerIdentity-");
@@ -101,7 +101,6 @@ class ControllerChangeTest {
 
         start(after, "three");
 
-        Deadline.await(() -> view(after).inSyncReplicas().size() == 3, () -> "" + view(after));
         after.awaitMaster(second, 2);
     }
 
@@ -109,11 +108,11 @@ class ControllerChangeTest {
     void aLateMemberDoesNotTakeTheIdOfOneThatIsStopped() throws Exception {
         BrokerServer second = takeOverAndGiveAwayId3();
         after.stop(folder("one"));
-        Deadline.await(() -> view(after).inSyncReplicas().size() == 1, () -> "" + view(after));
+        after.awaitMaster(second, 0);
 
         start(after, "three");
 
-        after.awaitSuccessor(second);
+        after.awaitMaster(second, 1);
         assertEquals(
                 List.of(2L, 4L),
                 view(after).inSyncReplicas().stream().map(it -> it.brokerId()).sorted().toList());
@@ -125,7 +124,7 @@ class ControllerChangeTest {
         awaitMembers(1);
         assertEquals(0, migrate().exitCode());
         start(after, "one");
-        after.awaitSuccessor(second);
+        after.awaitMaster(second, 1);
         Path store = Files.createDirectories(directory.resolve("three/data/store"));
         Files.writeString(store.resolve("brokerIdentity"), "Cluster#group#3");
         return second;
@@ -146,7 +145,7 @@ class ControllerChangeTest {
     private void assertTakesOver(BrokerServer master) throws InterruptedException {
         CommandLineRun run = migrate();
         assertEquals(0, run.exitCode(), run::toString);
-        after.awaitSuccessor(master);
+        after.awaitMaster(master, 1);
         assertEquals(sent, new Traffic(after.nameServers()).consume(sent.size()));
     }
 

@@ -10,6 +10,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.server.TestPorts;
@@ -44,7 +45,7 @@ class ControllerTakeoverIT {
             ApacheBroker first = member().start();
             List<ApacheBroker> others = List.of(member(), member());
             Takeover.together(others, ApacheBroker::start);
-            await(theirController, it -> it.inSyncReplicas().size() == 3);
+            await(theirController, it -> Readiness.isReady(it, 2));
             try (LiveTraffic live = new LiveTraffic(set.nameServers())) {
                 Traffic traffic = new Traffic(set.nameServers());
                 List<String> early = traffic.send(0, 300);
@@ -95,7 +96,7 @@ class ControllerTakeoverIT {
                 set.run(0, "mqadmin", migrate);
 
                 SyncStateData.Group now =
-                        await(controller.address(), it -> it.inSyncReplicas().size() == 3);
+                        await(controller.address(), it -> Readiness.isReady(it, 2));
                 assertEquals(master, now.masterAddress());
                 assertEquals(
                         await(theirController, it -> true).inSyncReplicas().get(0).brokerId(),

@@ -340,7 +340,7 @@ class CopyJobTest {
         BrokerServer master = group.startElected("a", PATIENT);
         group.awaitMaster(master, 0);
         group.startElected("b", PATIENT);
-        group.awaitSuccessor(master);
+        group.awaitMaster(master, 1);
         return master;
     }
 

@@ -19,6 +19,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
 import io.apogeemq.e2e.OsProcess;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.remoting.protocol.controller.SyncStateData;
 import io.apogeemq.remoting.server.TestPorts;
@@ -194,7 +195,7 @@ class DLedgerTakeoverIT {
                                 .replicasInfoTable()
                                 .get(Takeover.NAME);
         Deadline.await(
-                () -> group.get().inSyncReplicas().size() == count, () -> group.get().toString());
+                () -> Readiness.isReady(group.get(), count - 1), () -> group.get().toString());
     }
 
     private void send(int count) {

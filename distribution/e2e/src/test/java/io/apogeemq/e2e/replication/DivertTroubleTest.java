@@ -101,7 +101,7 @@ class DivertTroubleTest {
         broker = group.startElected("a", patient);
         group.awaitMaster(broker, 0);
         group.startElected("b", patient);
-        group.awaitSuccessor(broker);
+        group.awaitMaster(broker, 1);
         sendBacklog(SMALL);
         startSlowly();
 

@@ -78,7 +78,7 @@ final class GrowingCluster implements AutoCloseable {
                         broker,
                         Stream.concat(Stream.of("brokerName=" + broker), Stream.of(settings))
                                 .toArray(String[]::new));
-        Deadline.awaitServers(() -> server.registeredCount() == 1, () -> "not registered");
+        servers.awaitMaster(server, 0);
     }
 
     FillingDisk disk(String broker) {

@@ -11,6 +11,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.Nightly;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -118,12 +119,12 @@ class PutOffMessagesIT {
                 started(
                         ServerProcess.broker(
                                 ours, folder.resolve("a/group"), names, settings, JAVA_OPTIONS));
-        until(() -> admin.cluster().haStatus(master.address()).isMaster());
+        new Readiness(admin).await(master.address(), 0);
         slave =
                 started(
                         ServerProcess.broker(
                                 ofSlave, folder.resolve("b/group"), names, settings, JAVA_OPTIONS));
-        until(() -> admin.cluster().haStatus(master.address()).inSyncReplicas() == 1);
+        new Readiness(admin).await(master.address(), 1);
         admin.topics().update(master.address(), TopicConfig.of("Mails", QUEUES, QUEUES, 6), "");
         admin.topics().update(master.address(), TopicConfig.of("Alerts", 1, 1, 6), "");
     }

@@ -105,7 +105,7 @@ class ReleasedStoresTest {
         assertDeliversWhatWaits("a");
 
         BrokerServer slave = group.startElected("b", settings());
-        group.awaitSuccessor(group.member("a"));
+        group.awaitMaster(group.member("a"), 1);
         group.stop("a");
         group.awaitMaster(slave, 0);
 
@@ -121,7 +121,7 @@ class ReleasedStoresTest {
         BrokerServer master = group.startElected("a", settings());
         group.awaitMaster(master, 0);
         BrokerServer slave = group.startElected("b", settings());
-        group.awaitSuccessor(master);
+        group.awaitMaster(master, 1);
         group.stop("a");
         group.awaitMaster(slave, 0);
 

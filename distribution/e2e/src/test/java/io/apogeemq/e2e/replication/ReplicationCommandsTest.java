@@ -2,7 +2,6 @@ package io.apogeemq.e2e.replication;
 
 import static io.apogeemq.admin.CommandLineRun.assertDone;
 import static io.apogeemq.admin.CommandLineRun.json;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,7 +10,6 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +37,7 @@ class ReplicationCommandsTest {
     void showAMasterAndItsSlave() {
         BrokerServer master = group.startMaster("a");
         BrokerServer slave = group.startSlave("b", 1);
-        awaitMaster(master);
+        group.awaitMaster(master, 1);
 
         CommandLineRun all = run("haStatus", "-c", "Cluster");
         CommandLineRun ofMaster = run("haStatus", "-b", master.address(), "--output", "json");
@@ -70,15 +68,15 @@ class ReplicationCommandsTest {
     @Test
     void anOperatorElectsAnotherMaster() {
         BrokerServer a = group.startElected("a", Patience.with());
-        awaitStatus(a, 0);
+        group.awaitMaster(a, 0);
         BrokerServer b = group.startElected("b", Patience.with());
-        awaitMaster(a);
+        group.awaitMaster(a, 1);
         String controller = group.controllerAddress();
 
         CommandLineRun before = run("getSyncStateSet", "-a", controller);
         CommandLineRun elected =
                 run("electMaster", "-a", controller, "-b", "2", "-bn", "group", "-c", "Cluster");
-        awaitMaster(b);
+        group.awaitMaster(b, 1);
         CommandLineRun epochs = run("getBrokerEpoch", "-b", "group");
         CommandLineRun nobody =
                 run("electMaster", "-a", controller, "-b", "9", "-bn", "group", "-c", "Cluster");
@@ -102,29 +100,14 @@ class ReplicationCommandsTest {
     void theStatusOfAMasterSaysWhyASlaveHasLeft() {
         BrokerServer master = group.startMaster("a");
         BrokerServer slave = group.startSlave("b", 1);
-        awaitMaster(master);
+        group.awaitMaster(master, 1);
 
         group.stop("b");
-        awaitStatus(master, 0);
+        group.awaitMaster(master, 0);
 
         String status = run("brokerStatus", "-b", master.address()).out();
         assertTrue(status.matches("(?s).*haSlavesInSync +: none.*"), status);
         assertTrue(status.contains("slave " + slave.address() + " left: "), status);
-    }
-
-    private void awaitMaster(BrokerServer broker) {
-        awaitStatus(broker, 1);
-    }
-
-    /** Waits until a broker is the master and has slaves in sync. */
-    private void awaitStatus(BrokerServer broker, int slaves) {
-        await().atMost(Duration.ofSeconds(60))
-                .ignoreExceptions()
-                .until(
-                        () ->
-                                group.status(broker).isMaster()
-                                        && group.status(broker).inSyncReplicas() == slaves
-                                        && broker.registeredCount() == 1);
     }
 
     private CommandLineRun run(String... args) {

@@ -241,7 +241,7 @@ class RestoreTest {
     void backsUpAcrossAFailoverAndRestoresTheWholeGroup() throws Exception {
         group.awaitMaster(group.startElected("a", SETTINGS), 0);
         group.startElected("b", SETTINGS);
-        group.awaitSuccessor(group.member("a"));
+        group.awaitMaster(group.member("a"), 1);
         List<String> sent = new ArrayList<>(traffic.send(0, 20));
         long firstEnd = backUp().requireLong("logEnd");
         group.stop("a");
@@ -280,7 +280,7 @@ class RestoreTest {
                                         "Cluster"));
         group.awaitMaster(group.member("c"), 0);
         group.startElected("d", SETTINGS);
-        group.awaitSuccessor(group.member("c"));
+        group.awaitMaster(group.member("c"), 1);
         sent.addAll(traffic.send(40, 5));
         group.stop("c");
 

@@ -57,7 +57,6 @@ class SalvageTest extends TwoHistories {
 
         String plan = salvage(east, "--dryRun");
         assertContains("30 messages to copy (Orders=30), 0 already", plan);
-        east.awaitDispatched(master);
         assertEquals(15, east.messages(master, "Orders", QUEUES));
         String report = salvage(east);
 
@@ -74,7 +73,7 @@ class SalvageTest extends TwoHistories {
         BrokerServer a = east.startElected("a", Patience.with());
         east.awaitMaster(a, 0);
         east.startElected("b", Patience.with());
-        east.awaitSuccessor(a);
+        east.awaitMaster(a, 1);
         send(east, 10);
         east.stop("b");
         east.awaitMaster(a, 0);
@@ -114,7 +113,6 @@ class SalvageTest extends TwoHistories {
         CommandLineRun first = run(east, "salvage", "-c", "Cluster");
         assertEquals(0, first.exitCode(), first::toString);
         assertContains("it was acknowledged", first.err());
-        east.awaitDispatched(master);
         assertEquals(25, east.messages(master, "Orders", QUEUES));
         salvage(east, "--includeDiscarded");
 
@@ -179,7 +177,7 @@ class SalvageTest extends TwoHistories {
         BrokerServer a = east.startElected("a", settings);
         east.awaitMaster(a, 0);
         east.startElected("b", settings);
-        east.awaitSuccessor(a);
+        east.awaitMaster(a, 1);
         send(east, 10);
         east.stop("b");
         east.awaitMaster(a, 0);
@@ -194,7 +192,7 @@ class SalvageTest extends TwoHistories {
         until(() -> run(east, force.split(" ")).exitCode() == 0);
         east.awaitMaster(b, 0);
         BrokerServer successor = east.startElected("a", settings);
-        east.awaitSuccessor(b);
+        east.awaitMaster(b, 1);
 
         ExecutorService operators = Executors.newFixedThreadPool(2);
         try {
@@ -414,7 +412,6 @@ class SalvageTest extends TwoHistories {
         east.start(first);
         BrokerServer slave = east.startSlave(second, 1);
         send(east, 10);
-        east.awaitDispatched(east.member(first));
         long count = east.messages(east.member(first), "Orders", QUEUES);
         until(() -> slave.health().isReady() && east.messages(slave, "Orders", QUEUES) == count);
         east.stop(second);

@@ -84,7 +84,6 @@ class SalvagedMessagesTest extends TwoHistories {
 
         assertContains("11 messages copied", report);
         assertContains("topics created: Lite, Ranked", report);
-        east.awaitDispatched(east.member("snapshot"));
         List<MessageExt> copies = topics.stream().flatMap(it -> read(it).stream()).toList();
         assertEquals(originals.size(), copies.size());
         for (int i = 0; i < copies.size(); i++) {
@@ -214,7 +213,6 @@ class SalvagedMessagesTest extends TwoHistories {
 
         assertContains(
                 "1 open transactions, 2 messages of deleted topics (Again=1, Gone=1)", report);
-        east.awaitDispatched(east.member("snapshot"));
         assertEquals(List.of("is COMMIT"), bodies("Paid"));
         assertEquals(List.of(), bodies("Again"));
         assertTrue(admin.topics().findRoute("Gone").isEmpty());

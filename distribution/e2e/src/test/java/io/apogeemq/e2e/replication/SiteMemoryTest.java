@@ -161,7 +161,7 @@ class SiteMemoryTest extends TwoSites {
         BrokerServer a = east.startElected("a", Patience.with());
         east.awaitMaster(a, 0);
         BrokerServer slave = east.startElected("s", Patience.with());
-        east.awaitSuccessor(a);
+        east.awaitMaster(a, 1);
         send(east, 5);
         awaitCopied(a, west.start("b", standby()));
         west.stop("b");

@@ -167,7 +167,7 @@ class StandbySiteTest extends TwoSites {
         BrokerServer c = west.startElected("c", Patience.with(standby()));
         until(() -> status(c).isStandby());
         BrokerServer d = west.startElected("d", Patience.with(standby()));
-        east.awaitSuccessor(a);
+        east.awaitMaster(a, 1);
         send(east, 10);
 
         elect(east, 2);

@@ -42,7 +42,7 @@ class ToolsInHandOverTest {
             BrokerServer a = group.startElected("a", SETTINGS);
             group.awaitMaster(a, 0);
             BrokerServer b = group.startElected("b", SETTINGS);
-            group.awaitSuccessor(a);
+            group.awaitMaster(a, 1);
             var environment = Map.of("NAMESRV_ADDR", group.nameServers(), "HUSH", "hush-hush");
 
             var running =

@@ -55,7 +55,6 @@ abstract class TwoHistories extends TwoSites {
 
     /** Each message that was sent is there once, and no loss is reported. */
     void assertWhole(BrokerGroup site, BrokerServer master) throws InterruptedException {
-        site.awaitDispatched(master);
         assertEquals(sent.size(), site.messages(master, "Orders", QUEUES));
         assertEquals(sent, new Traffic(site.nameServers()).consume(sent.size()));
         assertFalse(findings(site).contains("messages-lost"), () -> run(site, "doctor").out());

@@ -116,10 +116,7 @@ abstract class TwoSites {
     /** Elects a member as soon as both are in sync. */
     static void elect(BrokerGroup site, int id) {
         String controller = site.controllerAddress();
-        until(
-                () ->
-                        site.admin("getSyncStateSet", "-a", controller, "-b", "group")
-                                .contains("#SyncStateSetNums\t2"));
+        site.awaitSuccessor();
         until(
                 () ->
                         run(

@@ -73,7 +73,7 @@ class WrongClockTest extends TwoSites {
         east.awaitMaster(a, 0);
         east.setTime(System.currentTimeMillis());
         BrokerServer b = east.startElected("b", Patience.with());
-        east.awaitSuccessor(a);
+        east.awaitMaster(a, 1);
         east.admin("updateTopic", "-b", a.address(), "-t", "Orders", "-r", "1", "-w", "1");
         long start = aMomentAgo();
         send(east, 3);

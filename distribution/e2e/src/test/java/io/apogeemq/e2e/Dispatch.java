@@ -5,8 +5,8 @@ import static io.apogeemq.common.Deadlines.PATIENCE;
 import io.apogeemq.client.admin.AdminClient;
 
 /**
- * Producers are answered before queues and index have the message. A test that looks for it without waiting
- * the way consumers do waits here first.
+ * A broker in a process of its own answers producers before queues and index have the message. A test that
+ * looks for it without waiting the way consumers do waits here first.
  */
 public final class Dispatch {
     private Dispatch() {}
