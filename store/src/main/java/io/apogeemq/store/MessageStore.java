@@ -55,7 +55,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -121,15 +120,6 @@ public final class MessageStore
     public MessageStore start() {
         parts.start();
         return this;
-    }
-
-    /**
-     * Keeps log files with messages that still have to be delivered. Call before {@link #start}.
-     *
-     * @param oldestNeeded physical offset of the oldest such message; asked by the retention thread
-     */
-    public void keepFrom(LongSupplier oldestNeeded) {
-        parts.retention.holds().add("waiting messages", oldestNeeded, () -> {});
     }
 
     /**

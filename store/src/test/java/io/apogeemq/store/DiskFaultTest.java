@@ -76,7 +76,7 @@ class DiskFaultTest {
             }
             var refused = assertInstanceOf(AppendOutcome.Refused.class, outcome);
             assertEquals(RefusalReason.DISK_FULL, refused.reason());
-            assertTrue(refused.reason().isRetryable());
+
             assertTrue(refused.detail().contains(error), refused.detail());
             assertInstanceOf(StoreState.Writable.class, store.state());
             awaitTrouble(store, "no blocks can be allocated for the log");

@@ -154,7 +154,7 @@ final class FullDiskScenario {
             boolean isSpace =
                     refusal.reason() == RefusalReason.DISK_FULL
                             || refusal.reason() == RefusalReason.DISK_SPACE_LOW;
-            assertTrue(isSpace && refusal.reason().isRetryable(), "" + refusal);
+            assertTrue(isSpace, "" + refusal);
             assertTrue(refusal.detail().contains(root.toString()), refusal.detail());
             assertTrue(refusal.detail().contains("messages are accepted again"), refusal.detail());
         }

@@ -104,11 +104,6 @@ public final class TopicRoute {
         return template;
     }
 
-    /** Whether the queues were fixed by an order configuration. */
-    public boolean isOrdered() {
-        return !data.orderTopicConf().isEmpty();
-    }
-
     /** The queues to send to; empty if no broker is writable. */
     public List<MessageQueue> publishQueues() {
         return publishQueues;

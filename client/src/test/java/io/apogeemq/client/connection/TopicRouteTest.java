@@ -93,7 +93,6 @@ class TopicRouteTest {
                                 Map.of(),
                                 Map.of()));
 
-        assertTrue(route.isOrdered());
         assertEquals(List.of(queue("b", 0), queue("b", 1), queue("a", 0)), route.publishQueues());
     }
 

@@ -23,10 +23,6 @@ public final class Deadline {
         return afterNanos(saturatedNanos(wait), clock);
     }
 
-    public static Deadline afterMillis(long waitMillis, Clock clock) {
-        return afterNanos(TimeUnit.MILLISECONDS.toNanos(waitMillis), clock);
-    }
-
     private static Deadline afterNanos(long waitNanos, Clock clock) {
         // Differences of nanoTime compare correctly only up to half of the range.
         long bounded = Math.min(waitNanos, Long.MAX_VALUE / 2);
@@ -40,12 +36,6 @@ public final class Deadline {
     /** Never negative. */
     public long remainingNanos() {
         return Math.max(0, endNanos - clock.nanoTime());
-    }
-
-    /** Rounded up, so that a wait of this length does not end before the deadline; never negative. */
-    public long remainingMillis() {
-        long nanos = remainingNanos();
-        return nanos / 1_000_000 + (nanos % 1_000_000 == 0 ? 0 : 1);
     }
 
     public Duration remaining() {

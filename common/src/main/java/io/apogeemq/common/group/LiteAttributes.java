@@ -16,9 +16,6 @@ public final class LiteAttributes {
     /** The value of {@code message.type}. */
     public static final String MESSAGE_TYPE = "LITE";
 
-    /** Of a topic: minutes after its last send at which a channel is deleted; -1: never. */
-    public static final String EXPIRATION = "lite.topic.expiration";
-
     public static final String BIND_TOPIC = "lite.bind.topic";
     public static final String MODEL = "lite.sub.model";
     public static final String RESET_AT_EVICTION = "lite.sub.reset.offset.exclusive";

@@ -10,7 +10,6 @@ import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
@@ -115,29 +114,6 @@ public final class UniqueKeys {
             to[i] = DIGITS[rest & 0xF];
             rest >>>= 4;
         }
-    }
-
-    /**
-     * Creation time of the id: the latest possible time that is not after {@code nowMillis}; empty
-     * if the text has another format.
-     */
-    public static OptionalLong createdMillis(String id, long nowMillis, ZoneId zone) {
-        if (id.length() != 32 && id.length() != 56) {
-            return OptionalLong.empty();
-        }
-        long sinceStart;
-        try {
-            int at = id.length() - TAIL_DIGITS;
-            sinceStart = HexFormat.fromHexDigits(id, at, at + 8) & 0xFFFFFFFFL;
-        } catch (IllegalArgumentException e) {
-            return OptionalLong.empty();
-        }
-        ZonedDateTime start = startOfMonth(nowMillis, zone);
-        long created = start.toInstant().toEpochMilli() + sinceStart;
-        if (created > nowMillis) {
-            created = start.minusMonths(1).toInstant().toEpochMilli() + sinceStart;
-        }
-        return OptionalLong.of(created);
     }
 
     private Month monthOf(long millis) {

@@ -102,9 +102,9 @@ class BoundedExecutorTest {
         Deadline deadline = Deadline.after(Duration.ofMillis(3), clock);
 
         clock.setMillis(0);
-        assertEquals(3, deadline.remainingMillis());
+        assertEquals(Duration.ofMillis(3), deadline.remaining());
         clock.advance(Duration.ofNanos(2_500_000));
-        assertEquals(1, deadline.remainingMillis());
+        assertEquals(Duration.ofNanos(500_000), deadline.remaining());
         assertFalse(deadline.hasPassed());
         clock.advance(Duration.ofNanos(500_000));
         assertTrue(deadline.hasPassed());
@@ -119,7 +119,7 @@ class BoundedExecutorTest {
         clock.advance(Duration.ofDays(365));
 
         assertFalse(deadline.hasPassed());
-        assertTrue(Deadline.afterMillis(-1, clock).hasPassed());
+        assertTrue(Deadline.after(Duration.ofMillis(-1), clock).hasPassed());
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

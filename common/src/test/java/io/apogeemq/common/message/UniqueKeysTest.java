@@ -11,8 +11,8 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,8 +48,7 @@ class UniqueKeysTest {
 
         assertEquals(first.substring(0, 28) + "0002", soon);
         assertEquals(
-                OptionalLong.of(JUNE_30 + 1),
-                UniqueKeys.createdMillis(later, JUNE_30 + 1, ZoneOffset.UTC));
+                HexFormat.fromHexDigits(first, 20, 28) + 1, HexFormat.fromHexDigits(later, 20, 28));
     }
 
     @Test
@@ -91,18 +90,6 @@ class UniqueKeysTest {
 
         assertNotEquals(before.substring(12, 20), after.substring(12, 20));
         assertEquals("00000000", after.substring(20, 28));
-    }
-
-    @Test
-    void returnsTheCreationTimeOfAnId() {
-        String id = keys(4, 1, () -> 1).next();
-
-        long weekLater = JUNE_30 + 7 * 86_400_000L;
-        assertEquals(
-                OptionalLong.of(JUNE_30), UniqueKeys.createdMillis(id, JUNE_30, ZoneOffset.UTC));
-        assertEquals(
-                OptionalLong.of(JUNE_30), UniqueKeys.createdMillis(id, weekLater, ZoneOffset.UTC));
-        assertTrue(UniqueKeys.createdMillis("my-key", JUNE_30, ZoneOffset.UTC).isEmpty());
     }
 
     @Test

@@ -18,9 +18,6 @@ public final class PullSysFlag {
     /** The request carries its subscription. */
     public static final int SUBSCRIPTION = 1 << 2;
 
-    /** Removed from RocketMQ. */
-    public static final int CLASS_FILTER = 1 << 3;
-
     /** From a lite pull consumer. */
     public static final int LITE_PULL = 1 << 4;
 
