@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.QueueCalls;
+import io.apogeemq.client.connection.TelemetryAdapter;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.offset.LocalOffsets;
 import io.apogeemq.client.offset.RemoteOffsets;
@@ -511,6 +512,10 @@ public final class PushConsumer extends GroupConsumer {
 
         /** Adds an interceptor around the listener; the first one added is the outermost. */
         public Builder interceptor(ConsumeInterceptor interceptor) {
+            if (interceptor instanceof TelemetryAdapter
+                    && interceptor instanceof ConsumerTelemetry added) {
+                return telemetry(added);
+            }
             interceptors.add(requireNonNull(interceptor, "interceptor"));
             return this;
         }

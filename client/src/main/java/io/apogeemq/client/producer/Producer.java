@@ -6,6 +6,7 @@ import io.apogeemq.client.connection.ClientBuilder;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.connection.Durations;
 import io.apogeemq.client.connection.Registration;
+import io.apogeemq.client.connection.TelemetryAdapter;
 import io.apogeemq.client.connection.TopicRoute;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.ClientConfigException;
@@ -692,6 +693,9 @@ public final class Producer implements AutoCloseable {
 
         /** Adds an interceptor; they see each message in the order in which they were added. */
         public Builder interceptor(SendInterceptor interceptor) {
+            if (interceptor instanceof TelemetryAdapter) {
+                return telemetry(interceptor);
+            }
             interceptors.add(requireNonNull(interceptor, "interceptor"));
             return this;
         }

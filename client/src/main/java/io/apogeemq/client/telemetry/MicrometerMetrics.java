@@ -3,6 +3,7 @@ package io.apogeemq.client.telemetry;
 import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.client.connection.Registration;
+import io.apogeemq.client.connection.TelemetryAdapter;
 import io.apogeemq.client.consumer.BatchListener;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.ConsumerState;
@@ -32,7 +33,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Threads: safe for any thread; one serves any number of producers and consumers.
  */
-public final class MicrometerMetrics implements SendInterceptor, ConsumerTelemetry {
+public final class MicrometerMetrics
+        implements SendInterceptor, ConsumerTelemetry, TelemetryAdapter {
     /** Prometheus needs the same tags on all meters of one name. */
     private static final String NONE = "none";
 

@@ -2,6 +2,7 @@ package io.apogeemq.client.telemetry;
 
 import static java.util.Objects.requireNonNull;
 
+import io.apogeemq.client.connection.TelemetryAdapter;
 import io.apogeemq.client.connection.TelemetryFailures;
 import io.apogeemq.client.consumer.BatchListener;
 import io.apogeemq.client.consumer.ConsumeResult;
@@ -37,7 +38,8 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Threads: safe for any thread; one serves any number of producers and consumers.
  */
-public final class OpenTelemetrySpans implements SendInterceptor, ConsumerTelemetry {
+public final class OpenTelemetrySpans
+        implements SendInterceptor, ConsumerTelemetry, TelemetryAdapter {
     private static final String MESSAGE_ID = "messaging.message.id";
     private static final String PARTITION = "messaging.destination.partition.id";
     private static final AttributeKey<List<String>> KEYS =

@@ -17,12 +17,15 @@ import io.apogeemq.client.producer.SendInterceptor;
 import io.apogeemq.client.producer.SendReceipt;
 import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
+import io.apogeemq.client.telemetry.MicrometerMetrics;
 import io.apogeemq.client.telemetry.OpenTelemetrySpans;
 import io.apogeemq.common.CapturedLog;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageExt;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.TracerProvider;
 import io.opentelemetry.context.Context;
@@ -135,6 +138,38 @@ class FailingTelemetryTest {
             simple.ack(simple.receive(1, PATIENCE).get(0));
         }
 
+        assertEquals(2, reports());
+    }
+
+    @Test
+    void ourMetersFailNothingAsInterceptorsEither() {
+        String topic = topic("intercepted");
+        MeterRegistry broken = new SimpleMeterRegistry();
+        broken.config()
+                .onMeterAdded(
+                        meter -> {
+                            throw new NoSuchMethodError("meter");
+                        });
+        MicrometerMetrics metrics = MicrometerMetrics.of(broken);
+        List<Integer> deliveries = new CopyOnWriteArrayList<>();
+
+        try (Producer producer = sending().interceptor(metrics).build()) {
+            producer.send(Message.of(topic, new byte[1]));
+        }
+        PushConsumer consumer =
+                reading(PushConsumer.builder(), topic)
+                        .interceptor(metrics)
+                        .listener(
+                                message -> {
+                                    deliveries.add(message.reconsumeTimes());
+                                    return ConsumeResult.SUCCESS;
+                                })
+                        .build();
+        try (consumer) {
+            await().atMost(PATIENCE).until(() -> !deliveries.isEmpty());
+        }
+
+        assertEquals(List.of(0), deliveries);
         assertEquals(2, reports());
     }
 

@@ -119,8 +119,9 @@ class ShadedJarsIT {
                         "--select-class=" + ApplicationLibrariesTest.class.getName());
 
         assertTrue(printed.contains(" 1 tests successful"), printed);
-        // The broker survives a missing method, and only logs it.
+        // The broker and the guards of telemetry survive such errors, and only log them.
         assertFalse(printed.contains("NoSuchMethodError"), printed);
+        assertFalse(printed.contains("telemetry failed"), printed);
     }
 
     /** Runs a program with these libraries and the two jars, and returns what it has printed. */
