@@ -44,7 +44,8 @@ public final class ConfigFile {
         }
     }
 
-    private static final Pattern LETTER = Pattern.compile("[A-Za-z]");
+    /** Other lines may be comments of another syntax, such as that of XML or JSON. */
+    private static final Pattern SETTING = Pattern.compile("\\s*[A-Za-z][\\w.-]*\\s*[=:]");
 
     private final String name;
     private final List<Line> content;
@@ -85,8 +86,7 @@ public final class ConfigFile {
 
     private ConfigFile withForeignComments(byte[] bytes) {
         for (Entry entry : typedEntries()) {
-            // A key without a letter begins a comment of another syntax, such as // or ;.
-            if (LETTER.matcher(entry.key()).find()
+            if (SETTING.matcher(lines.get(entry.line() - 1)).lookingAt()
                     && !TextInput.isValid(entry.key() + "=" + entry.value())) {
                 throw new ConfigException(
                         "config file '%s', line %s: the setting %s"

@@ -221,8 +221,7 @@ public final class ConfigKey {
                 if (product.isPresent()) {
                     yield Long.toString(product.getAsLong());
                 }
-                // Servers of 0.9.0 read this from the files and tables that we save, and know no
-                // sums.
+                // Servers of 0.9.0 read what we save, and know no sums.
                 yield type == ConfigType.DURATION && text.matches("\\+.*|.*\\p{L}\\p{Nd}.*")
                         ? ConfigText.duration(text, plainUnit).map(DurationText::exact).orElse(text)
                         : text;

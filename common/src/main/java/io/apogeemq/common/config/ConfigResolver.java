@@ -1,5 +1,9 @@
 package io.apogeemq.common.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.apogeemq.common.io.TextInput;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -58,12 +62,28 @@ public final class ConfigResolver {
                     new Given(
                             entry.key(),
                             entry.value(),
-                            line.literal(),
+                            garbledPath(line).orElse(line.literal()),
                             file.name() + ":" + entry.line(),
                             line.isProse(),
                             line.hasLoneBackslash()));
         }
         return this;
+    }
+
+    /** RocketMQ reads a file as Latin-1, and so did 0.9.0 beside a GBK comment. The data is then under that name. */
+    private static Optional<String> garbledPath(TypedLine line) {
+        String meant = line.entry().value();
+        return Optional.of(new String(meant.getBytes(UTF_8), ISO_8859_1))
+                .filter(
+                        it ->
+                                TextInput.isValid(meant)
+                                        && !it.equals(meant)
+                                        && !exists(meant)
+                                        && exists(it));
+    }
+
+    private static boolean exists(String path) {
+        return ConfigText.path(path).filter(Files::exists).isPresent();
     }
 
     /** Reads the settings of a file in another format, whose values are meant as they are. */
@@ -221,6 +241,10 @@ public final class ConfigResolver {
             notices.withoutEffect(key, given.value);
         } else {
             String value = key.evaluated(value(key, given, notices));
+            if (!TextInput.isValid(value)) {
+                problems.add(problem(given, TextInput.NOT_UTF_8));
+                return;
+            }
             Optional<String> wrong = key.problemWith(value);
             if (wrong.isEmpty()) {
                 settings.put(key.name(), new ConfigSetting(key, value, given.source));
@@ -242,7 +266,7 @@ public final class ConfigResolver {
         boolean isPath = key.type() == ConfigType.PATH;
         if (!meant.equals(literal) && (isPath || key.type() == ConfigType.STRING)) {
             String extras = "has a comment, quotes or an invisible character; ";
-            if (isPath && ConfigText.path(literal).filter(Files::exists).isPresent()) {
+            if (isPath && exists(literal)) {
                 // RocketMQ takes it literally, so the data is there.
                 notices.doubt(
                         () -> problem(given, extras + "'" + literal + "' exists and is used"));

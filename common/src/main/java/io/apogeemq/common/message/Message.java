@@ -305,7 +305,7 @@ public final class Message {
             if (name.equals(PropertyKeys.INNER_MULTI_DISPATCH)) {
                 return lightQueues(value.split(",", -1));
             }
-            // Applications of earlier releases set a priority this way.
+            // Users of RocketMQ, and the input of our tools, may name a priority as this property.
             if (PropertyKeys.isReserved(name) && !name.equals(PropertyKeys.PRIORITY)) {
                 throw new IllegalArgumentException(
                         "property '" + name + "' is reserved by the system; use another name");

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests of {@link ConfigFile}. */
 class ConfigFileTest {
+    private static final ConfigKey STORE = ConfigKey.path("store").means("the folder").build();
     private static final String SAMPLE =
             """
             # the broker of the tests
@@ -172,6 +174,44 @@ class ConfigFileTest {
                 ConfigFile.read(path).typedEntries().stream()
                         .map(ConfigFile.Entry::value)
                         .toList());
+    }
+
+    @Test
+    void passesOverForeignCommentsOfOtherSyntaxes() throws IOException {
+        String text =
+                "<!--\nBroker 的名称\n-->\n//nameServer地址\n;Broker配置\n[broker配置]\n\"port\": 8081, //端口\nstore 名称\n";
+        Path path =
+                Files.write(directory.resolve("gbk.conf"), text.getBytes(Charset.forName("GBK")));
+
+        ConfigFile file = ConfigFile.read(path);
+
+        ConfigSchema.builder().add(ConfigSchema.STRICT).build().resolver().file(file).resolve();
+        var refused = assertThrows(ConfigException.class, () -> resolve(file));
+        assertTrue(refused.getMessage().contains("gbk.conf:8"), refused::getMessage);
+        assertTrue(refused.getMessage().contains("is not UTF-8"), refused::getMessage);
+    }
+
+    @Test
+    void keepsAFolderWhoseNameWasReadAsLatin1() throws IOException {
+        assumeTrue(System.getProperty("sun.jnu.encoding").equals("UTF-8"));
+        String meant = directory + "/消息";
+        String garbled = new String(meant.getBytes(UTF_8), ISO_8859_1);
+        ConfigFile file = ConfigFile.parse("broker.conf", "store=" + meant);
+        assertEquals(meant, resolve(file).text(STORE));
+
+        Files.createDirectory(Path.of(garbled));
+
+        assertEquals(garbled, resolve(file).text(STORE));
+    }
+
+    private static ConfigValues resolve(ConfigFile file) {
+        return ConfigSchema.builder()
+                .add(ConfigSchema.STRICT)
+                .add(STORE)
+                .build()
+                .resolver()
+                .file(file)
+                .resolve();
     }
 
     @Test

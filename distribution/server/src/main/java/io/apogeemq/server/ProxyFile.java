@@ -89,12 +89,15 @@ final class ProxyFile {
         Map<String, String> names = new HashMap<>(OUR_NAMES);
         ProxyKeys.SCHEMA.keys().forEach(key -> names.put(plain(key.name()), key.name()));
         Map<String, String> settings = new LinkedHashMap<>();
-        String text = ConfigFile.read(file).text();
+        // The parser takes only valid text, so bytes in another encoding pass through it as U+FFFD.
+        String text = ConfigFile.read(file).text().replace(TextInput.INVALID, '\uFFFD');
         try {
             for (JsonObject.Entry member : WireJson.object(text).entries()) {
                 String name = member.key().asString();
                 if (!member.value().isAbsent()) {
-                    settings.put(names.getOrDefault(plain(name), name), text(member.value()));
+                    settings.put(
+                            names.getOrDefault(plain(name), name),
+                            text(member.value()).replace('\uFFFD', TextInput.INVALID));
                 }
             }
         } catch (WireJsonException e) { // its text may quote a secret
