@@ -33,7 +33,9 @@ final class RetryPolicyText {
     }
 
     private static String text(long millis) {
-        return DurationText.exact(Duration.ofMillis(millis));
+        Duration delay = Duration.ofMillis(millis);
+        String exact = DurationText.exact(delay);
+        return exact.endsWith("d") ? delay.toHours() + "h" : exact; // 0.9.0 reads no days
     }
 
     private static Optional<GroupRetryPolicy> parse(String text) {
