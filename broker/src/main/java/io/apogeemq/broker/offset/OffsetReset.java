@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * them by their waiting or next pull, and no consumer needs to be connected.
  *
  * <p>Each has a preview, which makes the same {@link ResetPlan} and does not apply it. Previews have
- * codes of their own, because an older broker would ignore a flag and move the group.
+ * codes of their own, because RocketMQ's broker would ignore a flag and move the group.
  *
  * <p>Threads: the admin executor; a change is answered when it is confirmed.
  */
@@ -101,7 +101,7 @@ public final class OffsetReset {
         apply(planReset(request), ANYWHERE, reply);
     }
 
-    /** Has a code of its own, because an older broker would ignore the condition. */
+    /** Has a code of its own, because RocketMQ's broker would ignore the condition. */
     public void skip(RemotingCommand request, Reply reply) {
         apply(planReset(request), SkipMessageRequestHeader.read(request.fields()).ifAt(), reply);
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.simulation;
 
+import static io.apogeemq.simulation.ScriptedCluster.FOR_GOOD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,7 @@ import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.protocol.controller.RegisterToControllerRequestHeader;
 import io.apogeemq.remoting.protocol.controller.StoreHistoryHeader;
+import io.apogeemq.remoting.protocol.replica.HaStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -136,6 +138,17 @@ class ElectableMembersTest extends ScriptedSites {
 
         pass(5);
         assertEquals(Set.of(1L), east.controllers.group().orElseThrow().inSync());
+    }
+
+    @Test
+    void aLoneMasterIsNotReadyWhileNoControllerConfirmsIt() {
+        BrokerHost master = east.startElected("a");
+        east.awaitMaster(master, 0);
+
+        east.controllers.restart(FOR_GOOD);
+
+        until(() -> east.status(master).state().startsWith(HaStatus.UNCONFIRMED));
+        assertContains(HaStatus.UNCONFIRMED, east.readiness(master, 0));
     }
 
     private void stopLastSlave(String member) {

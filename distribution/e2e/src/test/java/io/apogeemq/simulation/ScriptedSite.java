@@ -170,23 +170,23 @@ final class ScriptedSite implements AutoCloseable {
         return controllers.leaderAddress().orElseThrow();
     }
 
-    /** The size of the in-sync set, as getSyncStateSet shows it. */
+    /** The size of the in-sync set that the controllers have recorded. */
     int inSync() {
         return client.controllers()
                 .groups(controller(), List.of(BrokerHost.NAME))
                 .replicasInfoTable()
                 .get(BrokerHost.NAME)
-                .inSyncReplicas()
+                .recordedSet()
                 .size();
     }
 
     /** Waits until this member is the master of a set that is {@link Readiness ready}. */
     void awaitMaster(BrokerHost broker, int slaves) {
-        time.retry(
-                () ->
-                        assertEquals(
-                                Readiness.READY,
-                                new Readiness(client).state(broker.address(), slaves)));
+        time.retry(() -> assertEquals(Readiness.READY, readiness(broker, slaves)));
+    }
+
+    String readiness(BrokerHost broker, int slaves) {
+        return new Readiness(client).state(broker.address(), slaves);
     }
 
     /** Asks for an election as a broker does, and returns why there is none. */

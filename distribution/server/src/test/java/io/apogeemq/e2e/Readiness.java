@@ -64,7 +64,7 @@ public record Readiness(AdminClient admin) {
         HaStatus status = admin.cluster().haStatus(master);
         if (!status.isMaster()
                 || status.inSyncReplicas() != slaves
-                || status.state().equals(HaStatus.UNCONFIRMED)) {
+                || status.state().startsWith(HaStatus.UNCONFIRMED)) {
             return "the broker says " + status;
         }
         if (admin.cluster().brokerAt(master).filter(BrokerNode::isMaster).isEmpty()) {

@@ -192,7 +192,7 @@ final class Heartbeats {
         return ready;
     }
 
-    /** Whether this member could win an election now. */
+    /** If all members of the set are catching up after a power cut, the longest log is elected all the same. */
     Electability electability(BrokerGroup group, long id) {
         if (!isAlive(group.name(), id)) {
             return Electability.DOWN;

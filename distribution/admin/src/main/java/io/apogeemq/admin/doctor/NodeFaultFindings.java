@@ -1,5 +1,7 @@
 package io.apogeemq.admin.doctor;
 
+import static java.util.function.Predicate.not;
+
 import io.apogeemq.admin.finding.About;
 import io.apogeemq.admin.finding.Finding;
 import io.apogeemq.admin.finding.Findings;
@@ -70,7 +72,7 @@ final class NodeFaultFindings {
             case SLAVE_OUT_OF_SYNC -> explainsLag(finding);
             case NO_MASTER, REPLICA_SET_GONE ->
                     cluster.group(about.brokerName()).stream()
-                            .flatMap(it -> it.inSyncReplicas().stream())
+                            .flatMap(it -> it.recordedSet().stream())
                             .anyMatch(it -> isSick(it.brokerAddress()));
             case SENDS_REFUSED ->
                     finding.variant().equals("copies")
@@ -240,7 +242,7 @@ final class NodeFaultFindings {
 
     private boolean hasDropped(String set, NodeFault fault) {
         return cluster.group(set).stream()
-                .flatMap(it -> it.notInSyncReplicas().stream())
+                .flatMap(it -> it.members().filter(not(it.recordedSet()::contains)))
                 .anyMatch(it -> fault.involves(NodeLayout.hostOf(it.brokerAddress())));
     }
 }

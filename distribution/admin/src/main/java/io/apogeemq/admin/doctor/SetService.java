@@ -54,7 +54,7 @@ enum SetService {
                                                         it.blocks(
                                                                 master,
                                                                 NodeLayout.hostOf(address))));
-        return group.get().inSyncReplicas().stream().anyMatch(it -> isLost.test(it.brokerAddress()))
+        return group.get().recordedSet().stream().anyMatch(it -> isLost.test(it.brokerAddress()))
                 ? STALLED
                 : SERVING;
     }

@@ -78,7 +78,7 @@ final class ControllerChange {
                             running + " still report to '" + from + "'; stop them");
                 });
         Group old = old();
-        List<Replica> inSync = new ArrayList<>(old.inSyncReplicas());
+        List<Replica> inSync = new ArrayList<>(old.recordedSet());
         inSync.sort(Comparator.comparing(it -> it.brokerId() != old.masterBrokerId()));
         List<Replica> found = new ArrayList<>();
         progress.await(
@@ -133,7 +133,7 @@ final class ControllerChange {
     }
 
     private Group old() {
-        return at(from).filter(it -> !it.inSyncReplicas().isEmpty())
+        return at(from).filter(it -> !it.recordedSet().isEmpty())
                 .orElseThrow(
                         () ->
                                 new CommandFailed(

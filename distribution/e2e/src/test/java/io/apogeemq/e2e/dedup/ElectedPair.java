@@ -113,7 +113,7 @@ public final class ElectedPair implements AutoCloseable {
                 await(
                         it ->
                                 !noSuccessor.contains(it.masterAddress())
-                                        || it.inSyncReplicas().size() == 1);
+                                        || it.recordedSet().size() == 1);
         return !noSuccessor.contains(next);
     }
 

@@ -293,7 +293,7 @@ class FailoverIT {
             SyncStateData.Group state =
                     group.await(
                             old.address() + " is replaced",
-                            isReplaced.or(it -> it.inSyncReplicas().size() == 1));
+                            isReplaced.or(it -> it.recordedSet().size() == 1));
             if (isReplaced.test(state)) {
                 awaitSome("acknowledgements", it -> it.acknowledgements(Way.SYNC));
             }

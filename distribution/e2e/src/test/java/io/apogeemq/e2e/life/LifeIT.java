@@ -163,7 +163,7 @@ class LifeIT {
     private void passTheLeadAround() {
         SyncStateData.Group set = nodes.controllers().sets().get("broker-a");
         Stream<String> slaves =
-                set.inSyncReplicas().stream()
+                set.recordedSet().stream()
                         .map(SyncStateData.Replica::brokerAddress)
                         .filter(it -> !it.equals(set.masterAddress()));
         Stream.concat(slaves, Stream.of(set.masterAddress()))

@@ -11,13 +11,12 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.Install;
 import io.apogeemq.e2e.LogDamage;
+import io.apogeemq.e2e.Readiness;
 import io.apogeemq.e2e.ServerProcess;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
-import io.apogeemq.remoting.protocol.replica.HaStatus;
 import io.apogeemq.remoting.protocol.replica.SiteStatus;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -241,21 +240,8 @@ class RollingUpgradeIT {
     /** Waits until a master has all others in sync. */
     private String awaitMaster() {
         try (AdminClient admin = AdminClient.connect(nameServers)) {
-            return await().atMost(Deadline.LONG)
-                    .pollInterval(Duration.ofMillis(100))
-                    .ignoreExceptions()
-                    .until(() -> masterOfAll(admin), Optional::isPresent)
-                    .orElseThrow();
+            return new Readiness(admin)
+                    .awaitWhole(brokers.stream().map(ServerProcess::address).toList());
         }
-    }
-
-    private Optional<String> masterOfAll(AdminClient admin) {
-        for (ServerProcess broker : brokers) {
-            HaStatus status = admin.cluster().haStatus(broker.address());
-            if (status.isMaster() && status.inSyncReplicas() == brokers.size() - 1) {
-                return Optional.of(broker.address());
-            }
-        }
-        return Optional.empty();
     }
 }

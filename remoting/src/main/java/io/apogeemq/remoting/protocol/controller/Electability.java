@@ -2,14 +2,15 @@ package io.apogeemq.remoting.protocol.controller;
 
 import io.apogeemq.remoting.json.WireEnum;
 
-/** Whether the controller would let a member lead at this moment, or why not. */
+/** Whether a member is ready to take over from its master, or why not. */
 public enum Electability implements WireEnum.Renamed {
     /** RocketMQ's controller does not say. */
     UNKNOWN("the controller does not say"),
     ELECTABLE("it can lead"),
     DOWN("it is down, or does not reach the controller"),
     NOT_IN_SYNC("it is not in the in-sync set, so it may lack messages"),
-    CATCHING_UP("it has yet to copy the master's log and tables"),
+    /** This and the next are said only of members of the in-sync set. */
+    CATCHING_UP("it is starting, or has yet to catch up with a master's log and tables"),
     LEAVING("it is stopping, or its disk has failed");
 
     private final String text;

@@ -67,6 +67,17 @@ public record SyncStateData(
             notInSyncReplicas = List.copyOf(notInSyncReplicas);
         }
 
+        /** The members that a master waits for: those in sync, and those of the set that can't lead now. */
+        public List<Replica> recordedSet() {
+            return members()
+                    .filter(
+                            it ->
+                                    inSyncReplicas.contains(it)
+                                            || it.electability() == Electability.CATCHING_UP
+                                            || it.electability() == Electability.LEAVING)
+                    .toList();
+        }
+
         /** All members, in sync or not. */
         public Stream<Replica> members() {
             return Stream.concat(inSyncReplicas.stream(), notInSyncReplicas.stream());

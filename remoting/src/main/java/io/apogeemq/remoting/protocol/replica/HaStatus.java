@@ -32,10 +32,10 @@ public record HaStatus(
         int epoch,
         String lastChange)
         implements JsonBody {
-    /** In the state of a slave that keeps what its master has lost. Tools of all releases look for it. */
+    /** In the state of a slave that keeps what its master has lost. Tools look for it. */
     public static final String LACKS_CONFIRMED = "lacks confirmed messages";
 
-    /** The state of an elected master that has neither a slave in sync nor a lease. */
+    /** Begins the state of an elected master that has neither a slave in sync nor a lease. */
     public static final String UNCONFIRMED =
             "refusing messages: no slave is in sync, and the controller has not confirmed this master";
 
