@@ -193,7 +193,8 @@ public final class QuickstartMain {
                             0,
                             values,
                             Optional.empty(),
-                            warning -> err.println("warning: " + warning));
+                            warning -> err.println("warning: " + warning),
+                            (broker, loops) -> {});
             isStarted = true;
             return server;
         } finally {

@@ -3,6 +3,7 @@ package io.apogeemq.docs;
 import io.apogeemq.admin.metadata.ApplyKeyRows;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.SetKeys;
+import io.apogeemq.common.config.ConfigReference;
 import io.apogeemq.common.config.ConfigSchema;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.node.NodeKeys;
@@ -19,8 +20,9 @@ class ConfigurationReferenceTest {
                 new ReferencePage("configuration.md")
                         .put(
                                 "node",
-                                ConfigSchema.builder().add(NodeKeys.all()).build().toMarkdown())
-                        .put("broker", BrokerConfigKeys.SCHEMA.toMarkdown())
+                                ConfigReference.of(
+                                        ConfigSchema.builder().add(NodeKeys.all()).build()))
+                        .put("broker", ConfigReference.of(BrokerConfigKeys.SCHEMA))
                         .put("replicaSet", ReferencePage.codeList(SetKeys.all()))
                         .put("nameServer", nameServerSections());
         ApplyKeyRows.putInto(page);
@@ -29,9 +31,9 @@ class ConfigurationReferenceTest {
 
     /** A section that only repeats the first rows of the broker's becomes a link to them. */
     private static String nameServerSections() {
-        String broker = BrokerConfigKeys.SCHEMA.toMarkdown();
+        String broker = ConfigReference.of(BrokerConfigKeys.SCHEMA);
         StringBuilder text = new StringBuilder();
-        for (String section : NamesrvConfig.SCHEMA.toMarkdown().split("(?m)^(?=## )")) {
+        for (String section : ConfigReference.of(NamesrvConfig.SCHEMA).split("(?m)^(?=## )")) {
             text.append(broker.contains(section.strip()) ? linkToBroker(section) : section);
         }
         return text.toString();

@@ -114,13 +114,9 @@ public final class DeadLetters {
     /**
      * The oldest selected dead letters of a group, on all brokers.
      *
+     * @param isWanted a further condition, such as a {@linkplain #states(String) state}
      * @throws NotFoundException if the group has no dead letters, or they can't be read
      */
-    public List<LocatedMessage> find(String group, DeadLetterFilter filter, int maxMessages) {
-        return find(group, filter, letter -> true, maxMessages);
-    }
-
-    /** The same with a further condition, such as a {@linkplain #states(String) state}. */
     public List<LocatedMessage> find(
             String group,
             DeadLetterFilter filter,

@@ -119,11 +119,6 @@ public final class Users {
         return send("update", masterAddress, AUTH_UPDATE_USER, change);
     }
 
-    /** Ends all earlier passwords at once. */
-    public String setPassword(String masterAddress, String name, Secret password) {
-        return update(masterAddress, UserInfo.of(name, password.reveal(), "", ""));
-    }
-
     public String setEnabled(String masterAddress, String name, boolean isEnabled) {
         String status = isEnabled ? UserInfo.ENABLED : UserInfo.DISABLED;
         return update(masterAddress, UserInfo.of(name, "", "", status));

@@ -22,7 +22,7 @@ public final class ConfigSchema {
     record Replaced(String prefix, ConfigKey by, String advice) {}
 
     /** The keys under one heading of the reference. */
-    private record Section(String title, List<ConfigKey> keys) {}
+    record Section(String title, List<ConfigKey> keys) {}
 
     private final List<Section> sections;
     private final Map<String, ConfigKey> byName;
@@ -103,44 +103,12 @@ public final class ConfigSchema {
                 .findFirst();
     }
 
-    /** The reference as Markdown tables, without keys that have no effect. */
-    public String toMarkdown() {
-        StringBuilder text = new StringBuilder();
-        for (Section section : sections) {
-            List<ConfigKey> keys = section.keys.stream().filter(ConfigKey::hasEffect).toList();
-            if (keys.isEmpty()) {
-                continue;
-            }
-            if (!section.title.isEmpty()) {
-                text.append("## ").append(section.title).append("\n\n");
-            }
-            text.append("| key | type | default | range | reloadable | meaning |\n");
-            text.append("|---|---|---|---|---|---|\n");
-            for (ConfigKey key : keys) {
-                appendRow(text, key);
-            }
-            text.append('\n');
-        }
-        if (!critical.isEmpty()) {
-            List<String> names = critical.stream().map(key -> "`" + key + "`").toList();
-            text.append("Critical keys: ").append(String.join(", ", names)).append(".\n\n");
-        }
-        return text.toString();
+    List<Section> sections() {
+        return sections;
     }
 
-    private static void appendRow(StringBuilder text, ConfigKey key) {
-        String[] cells = {
-            "`" + key.name() + "`",
-            key.typeText(),
-            key.shownDefault(),
-            key.range(),
-            key.isReloadable() ? "yes" : "no",
-            key.meaning()
-        };
-        for (String cell : cells) {
-            text.append("| ").append(cell.replace("|", "\\|")).append(' ');
-        }
-        text.append("|\n");
+    List<ConfigKey> critical() {
+        return critical;
     }
 
     /** Builds a schema. Threads: confined to its creator. */

@@ -240,7 +240,7 @@ class ConfigSchemaTest {
 
     @Test
     void theReferenceListsKeysWithAnEffectUnderTheirHeadings() {
-        String markdown = SCHEMA.toMarkdown();
+        String markdown = ConfigReference.of(SCHEMA);
 
         assertTrue(markdown.startsWith("## Network\n\n| key | type | default |"), markdown);
         assertTrue(

@@ -83,25 +83,12 @@ public final class StandaloneServer implements AutoCloseable {
                 (broker, loops) -> {});
     }
 
-    /** The same, with the port for metrics and health that the broker's settings name, and the NameServer's external port; 0: none. */
-    static StandaloneServer startMonitored(
-            Path home,
-            int nameServerPort,
-            int externalPort,
-            ConfigValues brokerValues,
-            Optional<Path> file,
-            Consumer<String> warn) {
-        return startMonitored(
-                home,
-                nameServerPort,
-                externalPort,
-                brokerValues,
-                file,
-                warn,
-                (broker, loops) -> {});
-    }
-
-    /** The same, with a step that runs when the broker serves, and before the probe says that it is ready. */
+    /**
+     * Starts both servers for a program, with the port for metrics and health that the broker's settings name.
+     *
+     * @param externalPort of the NameServer; 0: none
+     * @param preparation runs when the broker serves, and before the probe says that it is ready
+     */
     static StandaloneServer startMonitored(
             Path home,
             int nameServerPort,

@@ -21,12 +21,12 @@ import io.apogeemq.common.access.Action;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
-import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.e2e.OurClients;
 import io.apogeemq.e2e.Received;
+import io.apogeemq.remoting.protocol.user.UserInfo;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -155,7 +155,7 @@ class SignedClientTest extends SignedClientScenarios {
                                 .sendTimeout(Deadline.LONG)
                                 .build()) {
             producer.send(OurClients.message(topic, 0));
-            admin.users().setPassword(broker, user.accessKey(), Secret.of("the next secret"));
+            admin.users().update(broker, UserInfo.of(user.accessKey(), "the next secret", "", ""));
             assertThrows(
                     SendFailedException.class, () -> producer.send(OurClients.message(topic, 1)));
 

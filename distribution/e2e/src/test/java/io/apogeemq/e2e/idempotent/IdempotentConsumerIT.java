@@ -207,7 +207,7 @@ class IdempotentConsumerIT {
 
     private boolean hasDeadLetter(String group) {
         return admin.topics().findRoute(GroupName.deadLetterTopic(group)).isPresent()
-                && !admin.deadLetters().find(group, DeadLetterFilter.ALL, 1).isEmpty();
+                && !admin.deadLetters().find(group, DeadLetterFilter.ALL, any -> true, 1).isEmpty();
     }
 
     @Test
