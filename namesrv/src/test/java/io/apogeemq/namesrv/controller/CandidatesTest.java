@@ -232,22 +232,7 @@ class CandidatesTest {
         var broker =
                 new BrokerHeartbeatRequestHeader("c", "h:" + id, "a", id, 1, logEnd, 0, 1500, 0);
         heartbeats.onHeartbeat(
-                new ControllerHeartbeatRequestHeader(
-                        broker,
-                        condition,
-                        isOurs,
-                        room,
-                        Set.of(),
-                        false,
-                        false,
-                        Standing.ELSEWHERE,
-                        0,
-                        Set.of(),
-                        Set.of(),
-                        0,
-                        0,
-                        0),
-                new FakeConnection());
+                PlainHeartbeat.of(broker, condition, isOurs, room), new FakeConnection());
     }
 
     private void restart(long id) {

@@ -16,17 +16,14 @@ import io.apogeemq.namesrv.controller.raft.Consensus;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.machine.Machine;
-import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Room;
-import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -110,22 +107,7 @@ class ElectionsTest {
         var broker =
                 new BrokerHeartbeatRequestHeader("c", "127.0.0.1:1", "a", 1, 1, 9, 9, 600_000, 0);
         heartbeats.onHeartbeat(
-                new ControllerHeartbeatRequestHeader(
-                        broker,
-                        Condition.LEAVING,
-                        true,
-                        Room.AMPLE,
-                        Set.of(),
-                        false,
-                        false,
-                        Standing.ELSEWHERE,
-                        0,
-                        Set.of(),
-                        Set.of(),
-                        0,
-                        0,
-                        0),
-                connection);
+                PlainHeartbeat.of(broker, Condition.LEAVING, true, Room.AMPLE), connection);
         connection.close();
 
         elections.leaderChanged();
@@ -141,22 +123,7 @@ class ElectionsTest {
         var broker =
                 new BrokerHeartbeatRequestHeader("c", "127.0.0.1:1", "a", 1, 1, 9, 9, 600_000, 0);
         heartbeats.onHeartbeat(
-                new ControllerHeartbeatRequestHeader(
-                        broker,
-                        Condition.READY,
-                        true,
-                        Room.AMPLE,
-                        Set.of(),
-                        false,
-                        false,
-                        Standing.ELSEWHERE,
-                        0,
-                        Set.of(),
-                        Set.of(),
-                        0,
-                        0,
-                        0),
-                new FakeConnection());
+                PlainHeartbeat.of(broker, Condition.READY, true, Room.AMPLE), new FakeConnection());
 
         CompletableFuture<Answer> first = elections.electBest(group());
         CompletableFuture<Answer> second = elections.electBest(group());

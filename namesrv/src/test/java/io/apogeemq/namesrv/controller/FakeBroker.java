@@ -14,7 +14,6 @@ import io.apogeemq.remoting.protocol.controller.ApplyBrokerIdRequestHeader;
 import io.apogeemq.remoting.protocol.controller.BrokerNameHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
-import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
 import io.apogeemq.remoting.protocol.controller.ElectMasterRequestHeader;
 import io.apogeemq.remoting.protocol.controller.MasterHeader;
 import io.apogeemq.remoting.protocol.controller.NextBrokerIdResponseHeader;
@@ -29,7 +28,6 @@ import io.apogeemq.remoting.server.TestPorts;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -116,7 +114,7 @@ final class FakeBroker implements AutoCloseable {
     MasterHeader heartbeat(int epoch, long maxOffset, Duration limit, Condition condition) {
         return send(
                         RequestCode.BROKER_HEARTBEAT,
-                        new ControllerHeartbeatRequestHeader(
+                        PlainHeartbeat.of(
                                 new BrokerHeartbeatRequestHeader(
                                         CLUSTER,
                                         address(),
@@ -129,17 +127,7 @@ final class FakeBroker implements AutoCloseable {
                                         0),
                                 condition,
                                 true,
-                                ControllerHeartbeatRequestHeader.Room.TIGHT,
-                                Set.of(),
-                                false,
-                                false,
-                                Standing.ELSEWHERE,
-                                0,
-                                Set.of(),
-                                Set.of(),
-                                0,
-                                0,
-                                0),
+                                ControllerHeartbeatRequestHeader.Room.TIGHT),
                         new byte[0])
                 .master();
     }

@@ -14,11 +14,9 @@ import io.apogeemq.namesrv.controller.model.ElectMaster;
 import io.apogeemq.namesrv.controller.model.LiveMember;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader;
 import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Condition;
-import io.apogeemq.remoting.protocol.controller.ControllerHeartbeatRequestHeader.Standing;
 import io.apogeemq.remoting.protocol.register.BrokerHeartbeatRequestHeader;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -53,22 +51,12 @@ class HeartbeatsTest {
 
     private void heartbeat(long id, FakeConnection connection) {
         heartbeats.onHeartbeat(
-                new ControllerHeartbeatRequestHeader(
+                PlainHeartbeat.of(
                         new BrokerHeartbeatRequestHeader(
                                 "c", "h:1", "a", id, 1, 7, 7, LIMIT.toMillis(), 0),
                         Condition.READY,
                         true,
-                        ControllerHeartbeatRequestHeader.Room.TIGHT,
-                        Set.of(),
-                        false,
-                        false,
-                        Standing.ELSEWHERE,
-                        0,
-                        Set.of(),
-                        Set.of(),
-                        0,
-                        0,
-                        0),
+                        ControllerHeartbeatRequestHeader.Room.TIGHT),
                 connection);
     }
 
