@@ -10,9 +10,10 @@ import java.util.OptionalInt;
  * duration; the cause is that of the last one.
  *
  * <p>{@link #mayBeStored()} tells whether a broker may have stored the message without responding
- * in time. Sending it again may then create a duplicate.
+ * in time. Sending it again may then create a duplicate. If a broker has stored it, and its
+ * slave or disk has not confirmed it, this is a {@code SendNotConfirmedException} with the receipt.
  */
-public final class SendFailedException extends ClientException {
+public class SendFailedException extends ClientException {
     private static final long serialVersionUID = 1L;
 
     private final String topic;
@@ -28,6 +29,14 @@ public final class SendFailedException extends ClientException {
         this.topic = topic;
         this.attempts = List.copyOf(attempts);
         this.mayBeStored = mayBeStored;
+    }
+
+    /** For a message that a broker has stored, but not as safely as its settings ask. */
+    protected SendFailedException(String topic, List<FailedAttempt> attempts, String message) {
+        super(ErrorCategory.BUSY, message);
+        this.topic = topic;
+        this.attempts = List.copyOf(attempts);
+        this.mayBeStored = true;
     }
 
     /** The topic of the message. */

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * avoided for           2000   5000   6000   10000   30000 ms
  * </pre>
  *
- * No response counts as ten seconds. If all brokers are avoided, all are used. Source: wire spec,
+ * No response counts as ten seconds, and a send that is not confirmed as the slowest. If all brokers are avoided, all are used. Source: wire spec,
  * client behaviour, section 3. Unlike in Apache's clients, this is on by default, so that sends
  * don't wait for a failing broker.
  *
@@ -46,6 +46,11 @@ final class BrokerLatency {
     /** Records a connection failure or a timeout. */
     void failed(String brokerName) {
         avoid(brokerName, FAILED_COUNTS_AS_MILLIS);
+    }
+
+    /** Records a status other than SEND_OK. It is avoided longest, since each probe fails a send. */
+    void notConfirmed(String brokerName) {
+        avoid(brokerName, Long.MAX_VALUE);
     }
 
     /** Records a refusal by a busy broker. */

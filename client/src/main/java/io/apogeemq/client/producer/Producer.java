@@ -54,9 +54,10 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p><b>What a receipt means.</b> The broker has stored the message; {@link SendReceipt#status}
- * tells how safely. An exception means that it was not acknowledged; {@code
- * SendFailedException.mayBeStored()} tells whether a broker may still have stored it.
+ * <p><b>What a receipt means.</b> The broker has stored the message as safely as its settings ask.
+ * An exception means that it was not acknowledged; {@code SendFailedException.mayBeStored()} tells
+ * whether a broker may still have stored it. Any status but {@code SEND_OK} is a {@link
+ * SendNotConfirmedException}.
  *
  * <p><b>Attempts.</b> A send has one timeout (default 3 seconds) for all attempts (default 3).
  * Retries go to another broker if possible. With a {@link QueueSelector}, all attempts go to the
@@ -71,7 +72,8 @@ import org.slf4j.LoggerFactory;
  * <p>Ordered messages that can't be batched take a round trip each. Whenever one is stored, the timeout
  * starts again for the asynchronous and one-way sends behind it, and for {@link #close}.
  *
- * <p><b>Slow brokers</b> are avoided for some seconds if there are others; disable {@link
+ * <p><b>Slow brokers</b>, and those that could not confirm a send, are avoided for some seconds if
+ * there are others; disable {@link
  * Builder#avoidSlowBrokers} if an even load matters more than latency.
  *
  * <p><b>Bounds.</b> At most 4,096 messages and 64 MiB are in flight by default. Beyond that, {@link

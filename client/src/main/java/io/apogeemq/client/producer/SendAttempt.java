@@ -54,7 +54,7 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
     private static final CommandHeader CAN_LEAVE =
             out -> out.put(SendMessageRequestHeader.CAN_LEAVE, true);
 
-    /** Gets the receipt or the failure, once; must not throw. */
+    /** Gets the receipt or the failure, once; must not throw. A send that is not confirmed has both. */
     interface Listener {
         /**
          * @param places of each message; empty if they follow each other, and after a failure
@@ -238,7 +238,11 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
         long tookMillis = tookMillis();
         int code = response.code();
         if (SendStatus.isStored(code)) {
-            sender.latency().answered(queue.brokerName(), tookMillis);
+            if (code == ResponseCode.SUCCESS) {
+                sender.latency().answered(queue.brokerName(), tookMillis);
+            } else {
+                sender.latency().notConfirmed(queue.brokerName());
+            }
             SendMessageResponseHeader header = SendMessageResponseHeader.read(response.fields());
             if (header.traceOn()) { // brokers can switch tracing off
                 sender.trace(message, address, tookMillis, header.regionId(), header.msgId());
@@ -247,7 +251,11 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
             sender.dedupBrokers().answered(message.topic(), queue.brokerName(), dedup.isOn());
             boolean packs = response.fields().booleanOr(SendMessageResponseHeader.PACKED, false);
             sender.packingBrokers().answered(message.topic(), queue.brokerName(), packs);
-            whenDone.done(receipt(code, header, dedup.places()), dedup.places(), null);
+            SendReceipt receipt = receipt(code, header, dedup.places());
+            whenDone.done(
+                    receipt,
+                    dedup.places(),
+                    code == ResponseCode.SUCCESS ? null : notConfirmed(receipt));
             return;
         }
         if (isPacked
@@ -298,16 +306,7 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
     private void goOn(Throwable failure, boolean isWorthRetrying) {
         lastFailure = failure;
         sender.trace(message, address, tookMillis(), "", "");
-        if (failures.isEmpty()) {
-            failures = new ArrayList<>();
-        } else if (failures.size() == MAX_LISTED_FAILURES) {
-            failures.remove(MAX_LISTED_FAILURES - 1);
-        }
-        failures.add(
-                new FailedAttempt(
-                        queue.brokerName() + (address.isEmpty() ? "" : '@' + address),
-                        outcome(failure),
-                        tookMillis()));
+        noteFailure(outcome(failure));
         log.debug(
                 "send attempt failed topic={} broker={} attempt={} reason={}",
                 message.topic(),
@@ -329,6 +328,24 @@ final class SendAttempt implements BiConsumer<RemotingCommand, Throwable> {
         } else {
             tryAgain();
         }
+    }
+
+    private void noteFailure(String outcome) {
+        if (failures.isEmpty()) {
+            failures = new ArrayList<>();
+        } else if (failures.size() == MAX_LISTED_FAILURES) {
+            failures.remove(MAX_LISTED_FAILURES - 1);
+        }
+        failures.add(
+                new FailedAttempt(
+                        queue.brokerName() + (address.isEmpty() ? "" : '@' + address),
+                        outcome,
+                        tookMillis()));
+    }
+
+    private SendNotConfirmedException notConfirmed(SendReceipt receipt) {
+        noteFailure("stored with status " + receipt.status());
+        return new SendNotConfirmedException(receipt, failures);
     }
 
     /**

@@ -268,7 +268,7 @@ final class SendLine {
         lock.lock();
         try {
             boolean heldLine = underWay.remove(batch);
-            if (failure == null) {
+            if (failure == null || receipt != null) {
                 refusal = null;
                 batch.stored(limit);
                 if (heldLine && !batch.first().fitsIntoBatch()) {
@@ -294,7 +294,9 @@ final class SendLine {
         }
         sender.settle(batch.sends());
         proceed();
-        if (failure != null) {
+        if (failure instanceof SendNotConfirmedException notConfirmed) {
+            failEach(batch.sends(), notConfirmed, places);
+        } else if (failure != null) {
             fail(batch.sends(), failure);
         } else {
             complete(batch.sends(), receipt, places);
@@ -332,6 +334,21 @@ final class SendLine {
         OffsetIds offsetIds = new OffsetIds(receipt.offsetMessageId());
         for (int i = 0; i < sends.size(); i++) {
             sends.get(i).complete(receipt.ofOne(i, offsetIds.next(), places));
+        }
+    }
+
+    /** Each message of a gathered batch gets its own receipt. */
+    private static void failEach(
+            List<PendingSend> sends, SendNotConfirmedException whole, List<Place> places) {
+        if (sends.size() == 1) {
+            sends.get(0).completeExceptionally(whole);
+            return;
+        }
+        OffsetIds offsetIds = new OffsetIds(whole.receipt().offsetMessageId());
+        for (int i = 0; i < sends.size(); i++) {
+            SendReceipt own = whole.receipt().ofOne(i, offsetIds.next(), places);
+            sends.get(i)
+                    .completeExceptionally(new SendNotConfirmedException(own, whole.attempts()));
         }
     }
 

@@ -3,8 +3,8 @@ package io.apogeemq.client.producer;
 import io.apogeemq.remoting.code.ResponseCode;
 
 /**
- * How safely a message is stored when its send returns. Only the first status meets all the
- * broker's settings; the others tell what was missing at the broker's timeout.
+ * How safely a message is stored when its broker answers. A send returns only with the first
+ * status. The others come in a {@link SendNotConfirmedException}, and tell what was missing.
  */
 public enum SendStatus {
     /** Stored, flushed and replicated as configured. */

@@ -7,7 +7,6 @@ import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.ClientConfigException;
 import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.error.InvalidMessageException;
-import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
@@ -99,12 +98,7 @@ public final class TransactionProducer implements AutoCloseable {
                 throw new ClientClosedException(
                         "transactional producer of group '" + group() + "'");
             }
-            SendReceipt half = producer.send(prepared);
-            if (half.status() != SendStatus.SEND_OK) {
-                open.end(half, TransactionState.ROLLBACK);
-                throw notSafe(half);
-            }
-            return open.run(prepared, half, transaction);
+            return open.run(prepared, sendHalf(prepared), transaction);
         } finally {
             running.release(0);
         }
@@ -149,17 +143,16 @@ public final class TransactionProducer implements AutoCloseable {
         return message.withProperties(properties.build());
     }
 
-    private static ClientException notSafe(SendReceipt half) {
-        return new ClientException(
-                ErrorCategory.BUSY,
-                "message to topic '"
-                        + half.queue().topic()
-                        + "' was stored with status "
-                        + half.status()
-                        + ", which is not safe enough for a transaction; it was rolled back and the local"
-                        + " transaction did not run; send it again when the disk or replica of broker '"
-                        + half.queue().brokerName()
-                        + "' keeps up");
+    private SendReceipt sendHalf(Message prepared) {
+        try {
+            return producer.send(prepared);
+        } catch (SendNotConfirmedException e) {
+            open.end(e.receipt(), TransactionState.ROLLBACK);
+            throw new SendNotConfirmedException(
+                    e.receipt(),
+                    e.attempts(),
+                    "it was rolled back and the local transaction did not run, so send it again");
+        }
     }
 
     /** Settings of a transactional producer. Threads: confined to its creator. */

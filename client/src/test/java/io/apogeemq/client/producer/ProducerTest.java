@@ -131,21 +131,6 @@ class ProducerTest {
     }
 
     @Test
-    void saysWhatWasStillMissingWhenTheMessageWasStored() {
-        broker.next(
-                broker.store(ResponseCode.FLUSH_DISK_TIMEOUT),
-                broker.store(ResponseCode.FLUSH_SLAVE_TIMEOUT),
-                broker.store(ResponseCode.SLAVE_NOT_AVAILABLE));
-        try (Producer producer = builder().build()) {
-            Message message = Message.of("orders", bytes("x"));
-
-            assertEquals(SendStatus.FLUSH_DISK_TIMEOUT, producer.send(message).status());
-            assertEquals(SendStatus.FLUSH_SLAVE_TIMEOUT, producer.send(message).status());
-            assertEquals(SendStatus.SLAVE_NOT_AVAILABLE, producer.send(message).status());
-        }
-    }
-
-    @Test
     void sendsMessagesOfOneKeyToOneQueue() {
         try (Producer producer = builder().build()) {
             SendOptions byKey = SendOptions.DEFAULT.withSelector(QueueSelector.byKey("4711"));

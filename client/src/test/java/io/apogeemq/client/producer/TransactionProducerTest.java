@@ -12,7 +12,6 @@ import io.apogeemq.client.compress.BodyCodec;
 import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.error.ClientClosedException;
 import io.apogeemq.client.error.ClientConfigException;
-import io.apogeemq.client.error.ClientException;
 import io.apogeemq.client.error.InvalidMessageException;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.fake.FakeBroker;
@@ -161,12 +160,13 @@ class TransactionProducerTest {
     void rollsBackWhatIsNotStoredSafely() {
         broker.next(broker.store(ResponseCode.FLUSH_DISK_TIMEOUT));
 
-        ClientException unsafe =
+        SendNotConfirmedException unsafe =
                 assertThrows(
-                        ClientException.class,
+                        SendNotConfirmedException.class,
                         () -> producer.send(MESSAGE, id -> fail("must not run")));
 
-        assertTrue(unsafe.getMessage().contains("FLUSH_DISK_TIMEOUT"), unsafe.getMessage());
+        assertEquals(SendStatus.FLUSH_DISK_TIMEOUT, unsafe.receipt().status());
+        assertTrue(unsafe.getMessage().contains("rolled back"), unsafe.getMessage());
         assertEquals(EndTransactionRequestHeader.ROLLBACK, broker.ends().get(0).commitOrRollback());
     }
 

@@ -19,8 +19,8 @@ final class TwoBrokers implements AutoCloseable {
     private final Path home;
     private StandaloneServer second;
 
-    TwoBrokers(Path home) {
-        first = CommandServer.start(home.resolve("a"));
+    TwoBrokers(Path home, String... settingsOfFirst) {
+        first = CommandServer.start(home.resolve("a"), settingsOfFirst);
         this.home = home;
         startSecond();
     }

@@ -6,9 +6,9 @@ import io.apogeemq.client.connection.ClientConnections;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.error.SendFailedException;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.SendNotConfirmedException;
 import io.apogeemq.client.producer.SendOptions;
 import io.apogeemq.client.producer.SendReceipt;
-import io.apogeemq.client.producer.SendStatus;
 import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
@@ -48,9 +48,6 @@ final class WindowSender implements AutoCloseable {
 
     /** A window is at most this part of all that was sent, so that a short input spreads over the queues too. */
     private static final int GROWTH = 16;
-
-    /** Each repeat of a request that was stored, but not as safely as configured, may add a copy. */
-    private static final int MAX_UNSAFE_RECEIPTS = 2;
 
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -165,27 +162,21 @@ final class WindowSender implements AutoCloseable {
     }
 
     private Optional<Failure> settle(List<Line> lines, CompletableFuture<SendReceipt> first) {
-        int unsafeReceipts = 0;
         boolean mayBeStored = false;
         for (int attempt = 0; ; attempt++) {
             String problem;
             boolean mayPass;
             try {
-                SendReceipt receipt = (attempt == 0 ? first : send(lines)).join();
-                if (receipt.status() == SendStatus.SEND_OK) {
-                    confirm(lines, receipt);
-                    return Optional.empty();
-                }
-                problem = "the broker answers " + receipt.status();
-                mayBeStored = true;
-                mayPass = ++unsafeReceipts < MAX_UNSAFE_RECEIPTS;
+                confirm(lines, (attempt == 0 ? first : send(lines)).join());
+                return Optional.empty();
             } catch (CompletionException e) {
                 if (!(e.getCause() instanceof MqException failure)) {
                     throw e;
                 }
                 problem = failure.getMessage();
                 mayBeStored |= failure instanceof SendFailedException it && it.mayBeStored();
-                mayPass = mayPass(failure);
+                // A repeat of what is stored would be a second copy.
+                mayPass = !(failure instanceof SendNotConfirmedException) && mayPass(failure);
                 if (!mayPass && !mayBeStored && lines.size() > 1) {
                     return settleHalves(lines);
                 }

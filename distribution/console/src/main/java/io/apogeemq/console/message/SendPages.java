@@ -5,7 +5,6 @@ import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.producer.Producer;
 import io.apogeemq.client.producer.SendOptions;
 import io.apogeemq.client.producer.SendReceipt;
-import io.apogeemq.client.producer.SendStatus;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.console.api.Doc;
@@ -63,7 +62,7 @@ public final class SendPages {
 
     /** Where a message was stored. */
     public record Sent(
-            @Doc("SEND_OK, or what the broker could not confirm in time") String sendResult,
+            @Doc("Always SEND_OK; a send that is not confirmed fails with 503") String sendResult,
             String msgId,
             String offsetMsgId,
             String brokerName,
@@ -147,8 +146,7 @@ public final class SendPages {
     }
 
     private static Link confirmation(Sent sent) {
-        boolean isConfirmed = sent.sendResult().equals(SendStatus.SEND_OK.name());
         return Link.to("messages", sent.offsetMsgId().isEmpty() ? sent.msgId() : sent.offsetMsgId())
-                .done(isConfirmed ? "message.sent" : "message.unconfirmed");
+                .done("message.sent");
     }
 }

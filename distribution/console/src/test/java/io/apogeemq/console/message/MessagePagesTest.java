@@ -304,6 +304,18 @@ class MessagePagesTest {
     }
 
     @Test
+    void aSendThatNoSlaveConfirmsFails(@TempDir Path home) {
+        try (var alone = new ConsoleCluster(home, "brokerRole=SYNC_MASTER")) {
+            alone.createTopic("orders", 1);
+
+            var answer = alone.http().post(SEARCH, "a");
+
+            assertEquals(503, answer.statusCode());
+            assertTrue(answer.body().contains("SLAVE_NOT_AVAILABLE"), answer::body);
+        }
+    }
+
+    @Test
     void refusesWhatCannotBeSent() {
         assertEquals(404, http.post("/api/v1/topics/ordres/messages", "a").statusCode());
         assertTrue(cluster.admin().topics().findRoute("ordres").isEmpty());

@@ -9,6 +9,7 @@ import io.apogeemq.broker.BrokerServer;
 import io.apogeemq.client.admin.AdminClient;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.client.producer.Producer;
+import io.apogeemq.client.producer.SendNotConfirmedException;
 import io.apogeemq.client.producer.SendStatus;
 import io.apogeemq.common.GateOnly;
 import io.apogeemq.common.Live;
@@ -102,11 +103,15 @@ class LiveSettingsTest {
         group.awaitMaster(master, 1);
         try (Producer producer = new Traffic(group.nameServers()).producer()) {
             await().atMost(Deadline.LONG)
+                    .ignoreException(SendNotConfirmedException.class)
                     .until(() -> producer.send(Traffic.message(0)).status() == SendStatus.SEND_OK);
 
             set(master, "inSyncReplicas", "3");
-            assertEquals(
-                    SendStatus.SLAVE_NOT_AVAILABLE, producer.send(Traffic.message(1)).status());
+            var failed =
+                    assertThrows(
+                            SendNotConfirmedException.class,
+                            () -> producer.send(Traffic.message(1)));
+            assertEquals(SendStatus.SLAVE_NOT_AVAILABLE, failed.receipt().status());
 
             set(master, "inSyncReplicas", "2");
             assertEquals(SendStatus.SEND_OK, producer.send(Traffic.message(2)).status());

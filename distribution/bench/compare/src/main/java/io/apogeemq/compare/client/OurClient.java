@@ -3,13 +3,11 @@ package io.apogeemq.compare.client;
 import io.apogeemq.client.consumer.ConsumeResult;
 import io.apogeemq.client.consumer.PushConsumer;
 import io.apogeemq.client.producer.Producer;
-import io.apogeemq.client.producer.SendStatus;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.CompressionType;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.remoting.tls.ClientTls;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,11 +52,8 @@ final class OurClient implements Client {
     }
 
     @Override
-    public void send(Topic topic, byte[] body) throws IOException {
-        SendStatus status = producer.send(Message.of(topic.name(), body)).status();
-        if (status != SendStatus.SEND_OK) {
-            throw new IOException(status.toString());
-        }
+    public void send(Topic topic, byte[] body) {
+        producer.send(Message.of(topic.name(), body));
     }
 
     @Override
