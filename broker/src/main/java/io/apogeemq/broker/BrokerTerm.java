@@ -167,6 +167,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                         ? before.get().host.live()
                         : new LiveConfig(config.values(), config.file(), process.machine().clock());
         live.replace(config.values());
+        process.elected().ifPresent(it -> live.setDefaultCopies(it.keeper()::defaultCopies));
         live.onChange(() -> change(inRole.with(live.values()))); // before the listeners of features
         host =
                 new FeatureHost(

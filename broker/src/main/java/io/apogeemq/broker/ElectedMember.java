@@ -231,7 +231,8 @@ final class ElectedMember implements RoleKeeper.Broker {
 
     @Override
     public int minCopies() {
-        return broker.settings().intOf(ReplicationKeys.MIN_IN_SYNC_REPLICAS);
+        int written = ReplicationKeys.writtenMinCopies(broker.settings());
+        return written > 0 ? written : keeper.defaultCopies();
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -66,10 +67,12 @@ public final class LiveConfig {
     private volatile boolean autoCreateGroups;
     private volatile boolean notifiesGroupChanges;
     private volatile boolean isAccessLogOnly;
+    private volatile int writtenMinCopies;
 
     private volatile boolean isDrained; // written under the lock of the journal
     private volatile boolean isStandby; // written by: role
     private volatile Predicate<String> ownRetryTopics = topic -> false; // written by: role
+    private volatile IntSupplier defaultCopies = () -> 1; // written by: role
 
     /**
      * @param file where changes are saved; it need not exist
@@ -149,6 +152,17 @@ public final class LiveConfig {
     /** Whether access control lets pass what it would refuse. */
     public boolean isAccessLogOnly() {
         return isAccessLogOnly;
+    }
+
+    /** The {@code minInSyncReplicas} that is in force. Hot. */
+    public int minCopies() {
+        int written = writtenMinCopies;
+        return written > 0 ? written : defaultCopies.getAsInt();
+    }
+
+    /** Tells the {@code minInSyncReplicas} that applies while it is not set. */
+    public void setDefaultCopies(IntSupplier copies) {
+        defaultCopies = copies;
     }
 
     /** All current settings. */
@@ -319,6 +333,7 @@ public final class LiveConfig {
 
     private void publish(ConfigValues current) {
         values = current;
+        writtenMinCopies = ReplicationKeys.writtenMinCopies(current);
         isAccessLogOnly = current.bool(AccessKeys.LOG_ONLY);
         int permission = current.intOf(BrokerConfigKeys.BROKER_PERMISSION);
         if (QueuePermission.isWritable(brokerPermission())

@@ -30,7 +30,7 @@ public final class ReplicationKeys {
                     .reloadable()
                     .means(
                             "SYNC_MASTER: with fewer members in sync, the master included, messages are"
-                                    + " refused")
+                                    + " refused; unless set, 2 in a controller's set of three or more")
                     .build();
     public static final ConfigKey ENABLE_AUTO_IN_SYNC_REPLICAS =
             ConfigKey.bool("enableAutoInSyncReplicas")
@@ -142,5 +142,10 @@ public final class ReplicationKeys {
 
     public static BrokerRole role(ConfigValues values) {
         return values.enumOf(BrokerConfigKeys.BROKER_ROLE, BrokerRole.class);
+    }
+
+    /** The value of {@code minInSyncReplicas}; 0 if it is not set, and follows the size of the set. */
+    public static int writtenMinCopies(ConfigValues values) {
+        return values.isSet(MIN_IN_SYNC_REPLICAS) ? values.intOf(MIN_IN_SYNC_REPLICAS) : 0;
     }
 }

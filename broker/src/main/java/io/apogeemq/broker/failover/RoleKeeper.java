@@ -126,7 +126,7 @@ public final class RoleKeeper implements AutoCloseable {
         /** Where the first epoch of its log begins. */
         long origin();
 
-        /** The setting {@code minInSyncReplicas}. */
+        /** The setting {@code minInSyncReplicas}, or else {@link RoleKeeper#defaultCopies}. */
         int minCopies();
 
         /** {@link LogEpochs#sharedEnd}; empty while it is in a master's term. */
@@ -170,6 +170,7 @@ public final class RoleKeeper implements AutoCloseable {
     private volatile boolean canStandIn;
     private volatile boolean areDisputesHeard;
     private volatile long masterSeenNanos;
+    private volatile int members; // of the set; 0 until a heartbeat has told it
 
     // confined to heartbeat
     private long id = NOT_REGISTERED;
@@ -239,6 +240,11 @@ public final class RoleKeeper implements AutoCloseable {
     /** The current master; empty if there is none, or if it is this broker. */
     public Optional<Master> master() {
         return assignment instanceof Following it ? Optional.of(it.master()) : Optional.empty();
+    }
+
+    /** The default of {@code minInSyncReplicas}. A pair is chosen to go on with one copy. Hot. */
+    public int defaultCopies() {
+        return members >= 3 ? 2 : 1;
     }
 
     /** 0 unless this broker is the master. Hot. */
@@ -439,6 +445,9 @@ public final class RoleKeeper implements AutoCloseable {
         ControllerAnswer now = answered.isPresent() ? answered.get() : elect();
         areDisputesHeard = now.header().hearsDisputes();
         requireOurs(now);
+        if (now.header().members() > 0) { // before the lease, with which it could confirm alone
+            members = now.header().members();
+        }
         if (testimony.wasAsked()) {
             comparedEpoch = now.master().masterEpoch();
         }

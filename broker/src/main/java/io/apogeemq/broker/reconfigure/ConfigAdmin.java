@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.LiveConfig;
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.config.SetKeys;
 import io.apogeemq.broker.config.UserKeys;
@@ -79,6 +80,8 @@ final class ConfigAdmin {
                 exact.put(setting.key().name(), setting.text());
             }
         }
+        settings.put(
+                ReplicationKeys.MIN_IN_SYNC_REPLICAS.name(), Integer.toString(config.minCopies()));
         if (!reply.rights().sightIn(request).isWhole()) {
             settings.computeIfPresent(
                     "archiveLocation", (key, it) -> it.isEmpty() ? "" : Secret.MASK);

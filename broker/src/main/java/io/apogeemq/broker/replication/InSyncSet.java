@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +55,7 @@ final class InSyncSet implements Replicas, Slaves {
     static final long UNKNOWN_ID = -1;
 
     private volatile ReplicationConfig config; // written by: admin
+    private final IntSupplier minCopies;
     private final Leadership leadership;
     private final MessageStore store;
     private final Predicate<String> hasEnded;
@@ -69,6 +71,7 @@ final class InSyncSet implements Replicas, Slaves {
     private final SlowSlaves slow; // guarded by lock
     private Set<Long> sick = Set.of(); // ids that the controller names; guarded by lock
     private long copiedEnd; // see copiedEnd(); guarded by lock
+    private boolean wasOneEnough; // when copiedEnd was last noted; guarded by lock
     private boolean isClosed; // guarded by lock
 
     // written under lock
@@ -179,14 +182,19 @@ final class InSyncSet implements Replicas, Slaves {
         }
     }
 
-    /** @param hasEnded whether the process at an address has; may wait for the network */
+    /**
+     * @param minCopies with fewer members in sync, messages are refused
+     * @param hasEnded whether the process at an address has; may wait for the network
+     */
     InSyncSet(
             ReplicationConfig config,
+            IntSupplier minCopies,
             Leadership leadership,
             MessageStore store,
             Predicate<String> hasEnded,
             Clock clock) {
         this.config = config;
+        this.minCopies = minCopies;
         this.leadership = leadership;
         this.store = store;
         this.hasEnded = hasEnded;
@@ -283,7 +291,7 @@ final class InSyncSet implements Replicas, Slaves {
     }
 
     private int neededSlaves() {
-        return Math.max(1, config.minCopies() - 1);
+        return Math.max(1, minCopies.getAsInt() - 1);
     }
 
     private boolean isSuspect(Replica replica) {
@@ -341,9 +349,11 @@ final class InSyncSet implements Replicas, Slaves {
 
     /** Call with the lock. */
     private void noteCopies() {
-        if (config.minCopies() == 1) {
+        boolean isOneEnough = minCopies.getAsInt() == 1;
+        if (isOneEnough || wasOneEnough) {
             copiedEnd = Math.max(copiedEnd, store.offsets().max());
         }
+        wasOneEnough = isOneEnough;
         for (Replica replica : replicas) {
             copiedEnd = Math.max(copiedEnd, replica.end);
         }
@@ -443,7 +453,7 @@ final class InSyncSet implements Replicas, Slaves {
 
     /** Not at the price of pulls, locks or commits, which go on with any number of replicas. */
     private boolean keepsEligible(Set<Long> following) {
-        return 1 + following.size() < config.minCopies()
+        return 1 + following.size() < minCopies.getAsInt()
                 && !store.hasUnconfirmedTail()
                 && neededEnd.get() <= store.confirmed().value();
     }
@@ -556,7 +566,7 @@ final class InSyncSet implements Replicas, Slaves {
         for (Replica replica : replicas) {
             copies += replica.isMember && replica.end >= endOffset ? 1 : 0;
         }
-        if (copies < config.minCopies()) {
+        if (copies < minCopies.getAsInt()) {
             return false;
         }
         if (leadership.isElected() || config.mayDegrade()) {
@@ -584,14 +594,16 @@ final class InSyncSet implements Replicas, Slaves {
                                     + " another broker may be the master by now"));
         }
         int members = 1 + inSync;
-        return members >= config.minCopies()
+        return members >= minCopies.getAsInt()
                 ? Optional.empty()
                 : Optional.of(
                         Reason.TOO_FEW_REPLICAS.refusal(
                                 members
                                         + " of minInSyncReplicas '"
-                                        + config.minCopies()
-                                        + "', the master included; 'mqadmin haStatus' shows them"));
+                                        + minCopies.getAsInt()
+                                        + "', the master included; 'mqadmin haStatus' shows them. Start the others, or accept"
+                                        + " fewer copies with minInSyncReplicas="
+                                        + members));
     }
 
     // ---- operators

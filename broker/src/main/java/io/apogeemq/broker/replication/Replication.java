@@ -111,6 +111,7 @@ public final class Replication implements AutoCloseable {
         this.inSync =
                 new InSyncSet(
                         config,
+                        host.live()::minCopies,
                         leadership,
                         store,
                         address -> machine.isRefused(address, PROBE_TIMEOUT),

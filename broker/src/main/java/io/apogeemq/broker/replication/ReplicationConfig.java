@@ -14,7 +14,6 @@ import java.util.List;
  *
  * @param isSynchronous whether a message is acknowledged only when replicas have it
  * @param wantedCopies members that must have it, the master included; at least 2 count
- * @param minCopies with fewer members in sync, messages are refused
  * @param mayDegrade whether the members that are in sync suffice
  * @param maxLag a replica that is behind for longer no longer counts as in sync
  * @param silence a connection between members without any sign of life for so long is closed
@@ -22,7 +21,6 @@ import java.util.List;
 public record ReplicationConfig(
         boolean isSynchronous,
         int wantedCopies,
-        int minCopies,
         boolean mayDegrade,
         Duration maxLag,
         Duration silence) {
@@ -43,7 +41,6 @@ public record ReplicationConfig(
         return new ReplicationConfig(
                 ReplicationKeys.role(values) == BrokerRole.SYNC_MASTER,
                 values.intOf(ReplicationKeys.IN_SYNC_REPLICAS),
-                values.intOf(ReplicationKeys.MIN_IN_SYNC_REPLICAS),
                 values.bool(ReplicationKeys.ENABLE_AUTO_IN_SYNC_REPLICAS),
                 values.duration(ReplicationKeys.HA_MAX_TIME_SLAVE_NOT_CATCHUP),
                 silenceOf(values));
@@ -66,12 +63,8 @@ public record ReplicationConfig(
 
     /** With the shortest limit of silence. */
     public ReplicationConfig(
-            boolean isSynchronous,
-            int wantedCopies,
-            int minCopies,
-            boolean mayDegrade,
-            Duration maxLag) {
-        this(isSynchronous, wantedCopies, minCopies, mayDegrade, maxLag, SILENCE);
+            boolean isSynchronous, int wantedCopies, boolean mayDegrade, Duration maxLag) {
+        this(isSynchronous, wantedCopies, mayDegrade, maxLag, SILENCE);
     }
 
     public ReplicationConfig {

@@ -42,7 +42,7 @@ public final class Standbys {
                     + " 'mqadmin standbyRejoin' gives them up";
 
     private static final ReplicationConfig NOT_AWAITED =
-            new ReplicationConfig(false, 1, 1, false, Duration.ofMinutes(1));
+            new ReplicationConfig(false, 1, false, Duration.ofMinutes(1));
 
     private final Site site;
     private final Leadership leadership;
@@ -52,7 +52,13 @@ public final class Standbys {
         this.site = site;
         this.leadership = leadership;
         this.connected =
-                new InSyncSet(NOT_AWAITED, Leadership.CONFIGURED, store, address -> false, clock);
+                new InSyncSet(
+                        NOT_AWAITED,
+                        () -> 1,
+                        Leadership.CONFIGURED,
+                        store,
+                        address -> false,
+                        clock);
     }
 
     /** @throws RequestRefused if a broker of that site must not copy this log */

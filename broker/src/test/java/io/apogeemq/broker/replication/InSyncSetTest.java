@@ -343,7 +343,8 @@ class InSyncSetTest {
 
     private InSyncSet set(int minCopies, boolean mayDegrade, Leadership leadership) {
         return new InSyncSet(
-                new ReplicationConfig(true, 1, minCopies, mayDegrade, MAX_LAG),
+                new ReplicationConfig(true, 1, mayDegrade, MAX_LAG),
+                () -> minCopies,
                 leadership,
                 store,
                 address -> false,

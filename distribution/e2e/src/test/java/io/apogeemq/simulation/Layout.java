@@ -1,11 +1,12 @@
 package io.apogeemq.simulation;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The cluster of one seed.
  *
- * @param minCopies the setting {@code minInSyncReplicas}
+ * @param minCopies the setting {@code minInSyncReplicas}; 0: it is not set
  * @param hasStorageFaults whether messages expire, disks fill, and a store goes stale
  * @param hasPops whether groups pop beside the one that pulls
  */
@@ -49,12 +50,14 @@ record Layout(
 
     /** The settings of a broker; a controller ignores its role. */
     List<String> settings(boolean isMaster) {
-        return List.of(
-                "enableControllerMode=" + isElected(),
-                "brokerRole=" + (isMaster && !isElected() ? kind : "SLAVE"),
-                "brokerId=" + (isMaster ? 0 : 1),
-                "minInSyncReplicas=" + minCopies,
-                "fileReservedTime=" + (hasStorageFaults ? 0 : 72),
-                "flushDiskType=" + (isSyncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH"));
+        return Stream.of(
+                        "enableControllerMode=" + isElected(),
+                        "brokerRole=" + (isMaster && !isElected() ? kind : "SLAVE"),
+                        "brokerId=" + (isMaster ? 0 : 1),
+                        minCopies == 0 ? "" : "minInSyncReplicas=" + minCopies,
+                        "fileReservedTime=" + (hasStorageFaults ? 0 : 72),
+                        "flushDiskType=" + (isSyncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH"))
+                .filter(it -> !it.isEmpty())
+                .toList();
     }
 }

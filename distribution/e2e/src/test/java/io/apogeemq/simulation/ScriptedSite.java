@@ -50,7 +50,7 @@ final class ScriptedSite implements AutoCloseable {
     static final String FILLER = "Large";
 
     private static final Layout ALONE =
-            new Layout(Layout.Kind.ASYNC_MASTER, 1, 1, false, false, false);
+            new Layout(Layout.Kind.ASYNC_MASTER, 1, 0, false, false, false);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Set<Integer> STORED =
             Set.of(

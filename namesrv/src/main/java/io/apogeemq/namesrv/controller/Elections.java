@@ -469,7 +469,8 @@ final class Elections implements RaftListener, ConnectionListener, AutoCloseable
                 named.getOrDefault(group.name(), group.master()) != group.master()
                         || candidates.mustMasterYield(),
                 candidates.sick(),
-                disputes.canHear(group));
+                disputes.canHear(group),
+                group.brokerCount());
     }
 
     /** What tools learn about a group. */

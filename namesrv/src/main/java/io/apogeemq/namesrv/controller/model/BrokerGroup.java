@@ -74,6 +74,11 @@ public record BrokerGroup(
         return master != NO_BROKER;
     }
 
+    /** A broker whose store was replaced has two ids, and counts once. */
+    public int brokerCount() {
+        return (int) members.values().stream().map(Member::knownAddress).distinct().count();
+    }
+
     /** The address of a member; empty if it is not one. */
     public String address(long id) {
         Member member = members.get(id);

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param mustYield whether the master is sick or short of disk space, or an operator has named another. A successor is elected when it has yielded
  * @param sick members on sick nodes
  * @param hearsDisputes whether the logs would decide if a member disputed this master
+ * @param members the number of brokers in the set, running or not; 0 if the controller does not tell it
  */
 public record ControllerHeartbeatResponseHeader(
         MasterHeader master,
@@ -26,7 +27,8 @@ public record ControllerHeartbeatResponseHeader(
         boolean canReturn,
         boolean mustYield,
         Set<Long> sick,
-        boolean hearsDisputes)
+        boolean hearsDisputes,
+        int members)
         implements CommandHeader {
 
     /** The reply while a master is disputed. It names none, and all members show their logs. */
@@ -51,7 +53,8 @@ public record ControllerHeartbeatResponseHeader(
                 in.booleanOr("canReturn", false),
                 in.booleanOr("mustYield", false),
                 ControllerHeartbeatRequestHeader.ids(in.stringOr("sick", "")),
-                in.booleanOr("hearsDisputes", false));
+                in.booleanOr("hearsDisputes", false),
+                in.intOr("members", 0));
     }
 
     @Override
@@ -65,5 +68,6 @@ public record ControllerHeartbeatResponseHeader(
         out.put("mustYield", mustYield);
         ControllerHeartbeatRequestHeader.putIds(out, "sick", sick);
         out.put("hearsDisputes", hearsDisputes);
+        out.put("members", members);
     }
 }
