@@ -1,5 +1,5 @@
 # Sourced by the start scripts in this directory. POSIX sh.
-# Sets APOGEE_HOME (the installation: lib/, conf/), state_dir (data/, logs/) and JAVA (the command), and
+# Sets APOGEE_HOME (the installation: lib/, conf/), state_dir (logs/) and JAVA (the command), and
 # defines run_java. Uses APOGEE_STATE_DIR, JAVA_HOME, JAVA_OPT and JAVA_OPT_EXT (last, so it takes precedence).
 
 # Directory of the called script, with symbolic links resolved.
@@ -21,6 +21,8 @@ fail() {
 }
 
 BIN_DIR=$(script_dir "$0")
+# With its links unresolved. A server looks beside it for the data of an earlier installation.
+called_in=$(CDPATH='' cd "${APOGEE_HOME:-$(dirname "$0")/..}" 2>/dev/null && pwd -L) || called_in=$BIN_DIR
 if [ -z "${APOGEE_HOME:-}" ]; then
     APOGEE_HOME=$(dirname "$BIN_DIR")
     if [ ! -d "$APOGEE_HOME/lib" ]; then
@@ -113,7 +115,7 @@ run_java() {
             -XX:+ExitOnOutOfMemoryError -XX:+HeapDumpOnOutOfMemoryError -XX:-CreateCoredumpOnCrash \
             -XX:-DumpReplayDataOnError) $initial_heap \
         ${JAVA_OPT:-} \
-        "-Dapogeemq.home=$APOGEE_HOME" "-Dapogeemq.program=$program" \
+        "-Dapogeemq.calledIn=$called_in" "-Dapogeemq.home=$APOGEE_HOME" "-Dapogeemq.program=$program" \
         ${JAVA_OPT_EXT:-} $(collector_options "$collector") "$@"
 }
 

@@ -88,7 +88,7 @@ public final class StandaloneMain implements ServerProgram {
                 ConsoleOptions.EMBEDDED.read(line, anyPorts ? 0 : ConsoleConfig.DEFAULT_PORT);
         ConfigValues values = settings(start, anyPorts);
         values.notice().ifPresent(LoggerFactory.getLogger(StandaloneMain.class)::warn);
-        start.warnings().requireTables(values, start.stateDir());
+        Path stateDir = new DataPlaces(start, values, start.brokerFile()).ofStandalone();
         start.warnings().checkBroker(values);
         if (!line.hasOption("noGrpc")) {
             ProxyFile.check(start, values, false);
@@ -99,14 +99,14 @@ public final class StandaloneMain implements ServerProgram {
                 start.parts()
                         .add(
                                 StandaloneServer.startMonitored(
-                                        start.stateDir(),
+                                        stateDir,
                                         nameServerPort,
                                         externalPort,
                                         values,
                                         Optional.of(start.brokerFile()),
                                         start.warnings()::add,
                                         preparation));
-        server.rehearse(() -> BrokerMain.checked(start, settings(start, anyPorts)));
+        server.rehearse(() -> BrokerMain.checked(start, stateDir, settings(start, anyPorts)));
         List<String> lines = new ArrayList<>();
         start.configFile().ifPresent(path -> lines.add("load config properties file OK, " + path));
         lines.addAll(server.bootLines());

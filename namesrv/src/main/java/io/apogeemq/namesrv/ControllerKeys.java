@@ -52,7 +52,7 @@ final class ControllerKeys {
                     .build();
     static final ConfigKey STORE_PATH =
             path("controllerStorePath")
-                    .defaultShownAs("data/controller")
+                    .defaultShownAs("data/controller in the state directory")
                     .means("Directory of the controller's data.")
                     .build();
     static final ConfigKey ALLOWS_UNCLEAN =

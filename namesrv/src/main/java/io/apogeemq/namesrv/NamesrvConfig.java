@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * The settings of a name server and of a controller. Keys are RocketMQ's where the meaning is the same; keys for its
  * internals are accepted and ignored.
  *
- * <p>Files are stored in {@code data/namesrv} of the installation by default.
+ * <p>Files are stored in {@code data/namesrv} of the state directory by default.
  *
  * <p>Threads: immutable.
  */
@@ -132,12 +132,12 @@ public final class NamesrvConfig {
                     .build();
     public static final ConfigKey KV_CONFIG_PATH =
             path("kvConfigPath")
-                    .defaultShownAs("data/namesrv/kvConfig.json")
+                    .defaultShownAs("data/namesrv/kvConfig.json in the state directory")
                     .means("File of the key-value configuration.")
                     .build();
     private static final ConfigKey CONFIG_STORE_PATH =
             path("configStorePath")
-                    .defaultShownAs("data/namesrv/namesrv.properties")
+                    .defaultShownAs("data/namesrv/namesrv.properties in the state directory")
                     .means("File that keeps changes made by tools, when no file was given with -c.")
                     .build();
     private static final ConfigKey CONFIG_BLACK_LIST =
@@ -315,7 +315,16 @@ public final class NamesrvConfig {
      */
     public static NamesrvConfig resolve(
             Path home, Optional<Path> file, Map<String, String> environment, List<String> words) {
-        Path stateDir = StateDirectory.of(home, environment);
+        return resolve(home, StateDirectory.of(home, environment), file, environment, words);
+    }
+
+    /** The same with the parent of {@code data/}. */
+    public static NamesrvConfig resolve(
+            Path home,
+            Path stateDir,
+            Optional<Path> file,
+            Map<String, String> environment,
+            List<String> words) {
         ConfigResolver resolver = SCHEMA.resolver().environment(environment).words(words);
         if (file.isPresent()) {
             resolver.file(ConfigFile.read(file.get()));

@@ -293,7 +293,7 @@ public final class BrokerConfigKeys {
     // store
     public static final ConfigKey STORE_PATH_ROOT_DIR =
             ConfigKey.path("storePathRootDir")
-                    .defaultShownAs("data/store in the installation")
+                    .defaultShownAs("data/store in the state directory")
                     .means("directory of the store")
                     .build();
     public static final ConfigKey STORE_PATH_COMMIT_LOG =

@@ -2,6 +2,7 @@ package io.apogeemq.common.io;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /** The directory in which servers keep {@code data/} and {@code logs/} by default. */
 public final class StateDirectory {
@@ -15,7 +16,12 @@ public final class StateDirectory {
 
     /** The one that the environment names, else the installation. */
     public static Path of(Path home, Map<String, String> environment) {
+        return given(environment).orElse(home);
+    }
+
+    /** The one that the environment names. */
+    public static Optional<Path> given(Map<String, String> environment) {
         String given = environment.getOrDefault(VARIABLE, "");
-        return given.isEmpty() ? home : Path.of(given).toAbsolutePath();
+        return given.isEmpty() ? Optional.empty() : Optional.of(Path.of(given).toAbsolutePath());
     }
 }

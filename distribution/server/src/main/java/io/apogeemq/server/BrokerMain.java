@@ -6,12 +6,14 @@ import io.apogeemq.broker.access.UserSources;
 import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.GrpcKeys;
 import io.apogeemq.broker.config.MetricsKeys;
+import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigSetting;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.transport.EventLoops;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -102,10 +104,11 @@ public final class BrokerMain implements ServerProgram {
         }
         LocalProxy proxy = enablesProxy ? LocalProxy.read(start) : LocalProxy.WITHOUT_FILE;
         ConfigValues values = proxy.brokerSettings(start);
-        start.warnings().requireTables(values, start.stateDir());
+        Path stateDir =
+                new DataPlaces(start, values, start.brokerFile())
+                        .ofSeparateServer(List.of(ServerData.STORE));
         start.warnings().checkBroker(values);
-        BrokerConfig config =
-                BrokerConfig.of(values, Optional.of(start.brokerFile()), start.stateDir());
+        BrokerConfig config = BrokerConfig.of(values, Optional.of(start.brokerFile()), stateDir);
         if (start.line().hasOption("p") || start.line().hasOption("m")) {
             return settings(
                     config,
@@ -119,7 +122,7 @@ public final class BrokerMain implements ServerProgram {
         }
         values.notice().ifPresent(LoggerFactory.getLogger(BrokerMain.class)::warn);
         EventLoops loops = start.parts().add(ioThreads(values, start.warnings()::add));
-        TlsStart.rehearse(loops, () -> checked(start, proxy.brokerSettings(start)));
+        TlsStart.rehearse(loops, () -> checked(start, stateDir, proxy.brokerSettings(start)));
         MonitoringPort monitoring = start.parts().add(new MonitoringPort(loops, STARTING));
         monitoring.open(values, MetricsKeys.PORT);
         OwnNames.IN_DNS.await(values, start.parts());
@@ -168,10 +171,9 @@ public final class BrokerMain implements ServerProgram {
     }
 
     /** Throws what a start would throw for these settings, and for the files of users that they name. */
-    static ConfigValues checked(Start start, ConfigValues values) {
+    static ConfigValues checked(Start start, Path stateDir, ConfigValues values) {
         UserSources.check(
-                BrokerConfig.of(values, Optional.of(start.brokerFile()), start.stateDir())
-                        .values());
+                BrokerConfig.of(values, Optional.of(start.brokerFile()), stateDir).values());
         return values;
     }
 
@@ -185,9 +187,7 @@ public final class BrokerMain implements ServerProgram {
             if (!onlyImportant || IMPORTANT.contains(setting.key())) {
                 String source = given.settings().get(i).source();
                 lines.add(
-                        setting.key().name()
-                                + '='
-                                + setting.shownText()
+                        line(setting, given)
                                 + (isExplained
                                         ? "  # " + source + ": " + setting.key().meaning()
                                         : ""));
@@ -197,6 +197,15 @@ public final class BrokerMain implements ServerProgram {
             lines.addAll(StartWarnings.withoutEffect(given));
         }
         return lines;
+    }
+
+    /** A printout may become a config file, so a default that follows the size of the set is a comment. */
+    private static String line(ConfigSetting setting, ConfigValues given) {
+        return setting.key().equals(ReplicationKeys.MIN_IN_SYNC_REPLICAS)
+                        && setting.isDefault()
+                        && given.bool(ReplicationKeys.ENABLE_CONTROLLER_MODE)
+                ? "# " + setting.key().name() + " is 2 in a set of three or more, and otherwise 1"
+                : setting.key().name() + '=' + setting.shownText();
     }
 
     /** The io threads of a broker. */

@@ -3,6 +3,7 @@ package io.apogeemq.server;
 import static io.apogeemq.namesrv.NamesrvConfig.CONTROLLER_METRICS_PORT;
 import static io.apogeemq.namesrv.NamesrvConfig.METRICS_PORT;
 
+import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
@@ -52,10 +53,16 @@ public final class ControllerMain implements ServerProgram {
     public List<String> run(Start start) {
         Path usual = start.home().resolve("conf").resolve("controller.conf");
         Optional<Path> file = start.configFile().or(() -> Optional.of(usual).filter(Files::exists));
+        List<String> words = start.line().getArgList();
+        ConfigValues given =
+                NamesrvConfig.resolve(start.home(), file, start.environment(), words).values();
+        Path stateDir =
+                new DataPlaces(start, given, file.orElse(usual))
+                        .ofSeparateServer(List.of(ServerData.CONTROLLER));
         Supplier<NamesrvConfig> reading =
                 () ->
                         NamesrvConfig.resolve(
-                                start.home(), file, start.environment(), start.line().getArgList());
+                                start.home(), stateDir, file, start.environment(), words);
         NamesrvConfig config = reading.get();
         start.warnings().check(config.values());
         List<String> lines = new ArrayList<>();

@@ -4,6 +4,7 @@ import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.namesrv.NamesrvConfig;
 import io.apogeemq.namesrv.NamesrvServer;
 import io.apogeemq.remoting.transport.EventLoops;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -45,15 +46,17 @@ public final class NamesrvMain implements ServerProgram {
 
     @Override
     public List<String> run(Start start) {
+        Path stateDir = stateDir(start);
         Supplier<NamesrvConfig> reading =
                 () ->
                         NamesrvConfig.resolve(
                                 start.home(),
+                                stateDir,
                                 start.configFile(),
                                 start.environment(),
                                 start.line().getArgList());
         NamesrvConfig config = reading.get();
-        start.warnings().checkNameServer(config.values());
+        start.warnings().check(config.values());
         List<String> lines = new ArrayList<>();
         if (start.line().hasOption("p")) {
             if (start.line().hasOption("explain")) {
@@ -90,6 +93,24 @@ public final class NamesrvMain implements ServerProgram {
         }
         lines.addAll(ServerProgram.accessLine(config.values(), config.accessSummary()));
         return lines;
+    }
+
+    private static Path stateDir(Start start) {
+        NamesrvConfig config =
+                NamesrvConfig.resolve(
+                        start.home(),
+                        start.configFile(),
+                        start.environment(),
+                        start.line().getArgList());
+        List<ServerData> kept = new ArrayList<>(List.of(ServerData.KEY_VALUES));
+        if (config.hasController()) {
+            kept.add(ServerData.CONTROLLER);
+        }
+        if (start.configFile().isEmpty()) {
+            kept.add(ServerData.SAVED_SETTINGS);
+        }
+        Path file = start.configFile().orElse(start.home().resolve("conf").resolve("namesrv.conf"));
+        return new DataPlaces(start, config.values(), file).ofSeparateServer(kept);
     }
 
     /** The line that scripts wait for. */

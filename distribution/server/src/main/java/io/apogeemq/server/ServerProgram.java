@@ -5,7 +5,6 @@ import io.apogeemq.common.config.ConfigFile;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigValues;
-import io.apogeemq.common.io.StateDirectory;
 import io.apogeemq.remoting.access.AccessKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,11 +37,6 @@ interface ServerProgram {
 
         Start with(CommandLine other) {
             return new Start(other, home, environment, parts, warnings);
-        }
-
-        /** The parent of {@code data/}. */
-        Path stateDir() {
-            return StateDirectory.of(home, environment);
         }
 
         /** The configuration file of option {@code -c}. */

@@ -25,6 +25,8 @@ import java.util.function.Predicate;
  * everything else is the test's thread.
  */
 public final class OsProcess implements AutoCloseable {
+    private static final String OWN_HOME = "-Duser.home=.";
+
     private final String name;
     private final Process process;
     private final List<String> out = new CopyOnWriteArrayList<>(); // written by: its reader
@@ -56,6 +58,8 @@ public final class OsProcess implements AutoCloseable {
                             builder.environment().put(key, value);
                         }
                     });
+            // Servers look for data in the home folder, and keep new data there.
+            builder.environment().merge("JAVA_OPT", OWN_HOME, (given, home) -> home + " " + given);
             return new OsProcess(name, folder, builder.start());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start " + command, e);

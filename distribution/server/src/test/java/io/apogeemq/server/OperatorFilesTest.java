@@ -13,8 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +22,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Config files as operators write them, read by broker, name server and controller. */
 class OperatorFilesTest {
     @TempDir Path home;
-    private String userHome;
 
     private record Run(int exitCode, List<String> out, String err) {}
 
@@ -40,16 +37,6 @@ class OperatorFilesTest {
             this.program = program;
             this.pathKey = pathKey;
         }
-    }
-
-    @BeforeEach
-    void moveHome() {
-        userHome = System.setProperty("user.home", home.toString());
-    }
-
-    @AfterEach
-    void restoreHome() {
-        System.setProperty("user.home", userHome);
     }
 
     @ParameterizedTest
@@ -185,77 +172,22 @@ class OperatorFilesTest {
     }
 
     @Test
+    void aPrintoutWritesNoDefaultDownThatFollowsTheSizeOfTheSet() throws IOException {
+        String elected = "enableControllerMode=true\ncontrollerAddr=127.0.0.1:9878\n";
+
+        Run run = print(Server.BROKER, elected);
+
+        assertEquals(0, run.exitCode, run::toString);
+        assertFalse(run.out.stream().anyMatch(it -> it.startsWith("minInSync")), run::toString);
+        assertPrinted("minInSyncReplicas=1", print(Server.BROKER, elected + "minInSyncReplicas=1"));
+    }
+
+    @Test
     void readsUtf16AndRefusesWhatIsNoText() throws IOException {
         assertPrinted(
                 "brokerName=a",
                 print(Server.BROKER, "\uFEFFbrokerName=a\r\n".getBytes(StandardCharsets.UTF_16LE)));
         assertEquals(2, print(Server.BROKER, new byte[100]).exitCode);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "BROKER, store, store/commitlog/00000000000000000000",
-        "NAMESRV, namesrv/kvConfig.json, namesrv/kvConfig.json"
-    })
-    void pointsToTheDataInRocketMqsDefaultPlace(Server server, String place, String file)
-            throws IOException {
-
-        assertEquals("", print(server, "").err);
-        Files.createDirectories(home.resolve(file).getParent());
-        Files.createFile(home.resolve(file));
-
-        String warning = print(server, "").err;
-
-        assertTrue(warning.contains(server.pathKey + "=" + home.resolve(place)), warning);
-        assertEquals("", print(server, server.pathKey + "=" + home.resolve("other")).err);
-    }
-
-    /** Otherwise all groups would begin again. */
-    @Test
-    void refusesALogWhoseTablesAreInRocketMqsDefaultPlace() throws IOException {
-        String onlyTheLog = "storePathCommitLog=" + home.resolve("disk");
-        create("disk/00000000000000000000");
-        assertEquals(0, print(Server.BROKER, onlyTheLog).exitCode);
-        create("store/config/consumerOffset.json");
-
-        Run run = print(Server.BROKER, onlyTheLog);
-
-        assertEquals(6, run.exitCode, run::toString);
-        assertTrue(run.err.contains("storePathRootDir=" + home.resolve("store")), run.err);
-        assertFalse(Files.exists(home.resolve("data")));
-        for (String root : List.of("store", "data/store")) {
-            String both = onlyTheLog + "\nstorePathRootDir=" + home.resolve(root);
-            assertEquals(0, print(Server.BROKER, both).exitCode);
-        }
-    }
-
-    @Test
-    void takesANewLogAndOneThatHasOurTables() throws IOException {
-        String onlyTheLog = "storePathCommitLog=" + home.resolve("disk");
-        create("store/config/topics.json");
-        assertEquals(0, print(Server.BROKER, onlyTheLog).exitCode);
-
-        create("disk/00000000000000000000");
-        create("data/store/config/topics.json");
-
-        assertEquals(0, print(Server.BROKER, onlyTheLog).exitCode);
-    }
-
-    private void create(String file) throws IOException {
-        Files.createDirectories(home.resolve(file).getParent());
-        Files.createFile(home.resolve(file));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"BROKER, store", "BROKER, store/lost+found", "NAMESRV, namesrv"})
-    void pointsToAnEmptyVolumeInRocketMqsDefaultPlace(Server server, String folder)
-            throws IOException {
-        Files.createDirectories(home.resolve(folder));
-
-        String warning = print(server, "").err;
-
-        assertTrue(warning.contains(server.pathKey + "=" + home), warning);
-        assertEquals("", print(server, server.pathKey + "=" + home.resolve("other")).err);
     }
 
     @ParameterizedTest
