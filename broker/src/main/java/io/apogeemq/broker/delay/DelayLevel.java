@@ -186,7 +186,7 @@ final class DelayLevel implements TimedWork {
             return true; // delivered while the clock was ahead; it is only passed
         }
         long wanted =
-                waitMillis > TimerCarrier.SOON_MILLIS ? store.retention().holds().wantedBelow() : 0;
+                waitMillis > TimerCarrier.SOON_MILLIS ? store.retention().holds().carryBelow() : 0;
         long below = passedDelivered ? wanted : Math.max(wanted, copied.carriedBelow());
         return below > 0 && oldestWaiting() < below;
     }

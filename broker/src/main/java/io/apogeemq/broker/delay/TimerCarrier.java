@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries timers forward, out of the log files that a full disk needs back; see {@link Carried}.
+ * Carries timers forward, out of log files that have expired, or that a full disk needs back; see {@link Carried}.
  *
  * <p>Threads: the thread {@code timer}.
  *
@@ -62,7 +62,7 @@ final class TimerCarrier {
 
     private boolean mayCarry(TimerStore timers, long physicalOffset, long wheelMillis) {
         long now = clock.millis();
-        return physicalOffset < holds.wantedBelow()
+        return physicalOffset < holds.carryBelow()
                 && bytes < BYTES_PER_RUN
                 && wheelMillis > now + SOON_MILLIS
                 && timers.isUntouched(wheelMillis / 1000)

@@ -165,7 +165,7 @@ public final class Timers implements TimedWork, AutoCloseable {
     private boolean releaseOldest() throws IOException {
         boolean isWanted =
                 oldestWaiting
-                        < Math.max(store.retention().holds().wantedBelow(), store.offsets().min());
+                        < Math.max(store.retention().holds().carryBelow(), store.offsets().min());
         long released = timers.oldest().released();
         if (!isWanted && released == 0) {
             return false;

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Keeps log files in which messages wait for their delivery. When a full disk needs such a file
- * back, its holders are asked to carry their messages forward to the end of the log.
+ * Keeps log files in which messages wait for their delivery. When such a file has expired, or a full
+ * disk needs it back, its holders are asked to carry their messages forward to the end of the log.
  *
  * <p>That frees nothing if most of the log waits. So a pass over the log that mostly copied is
  * followed by a pause.
@@ -28,6 +28,7 @@ public final class LogHolds {
     private final Map<String, Holder> holders = new ConcurrentSkipListMap<>();
     private final AtomicLong carriedInPass = new AtomicLong();
     private volatile long wantedBelow; // written by: retention
+    private volatile long carryBelow; // written by: retention
     private volatile long dueEnd; // written by: retention
     private volatile String blockers = ""; // written by: retention
 
@@ -65,7 +66,12 @@ public final class LogHolds {
         holders.clear();
     }
 
-    /** Waiting messages below this physical offset are to be carried forward. */
+    /** As {@link #wantedBelow}, but also while the disk has room: for those to whom a copy does no harm. */
+    public long carryBelow() {
+        return carryBelow;
+    }
+
+    /** The disk needs the files below this physical offset, so their waiting messages are to be carried forward. */
     public long wantedBelow() {
         return wantedBelow;
     }
@@ -119,8 +125,9 @@ public final class LogHolds {
                                 .toList();
         blockers = holding.stream().map(Holder::name).collect(Collectors.joining(", "));
         boolean isPassOver = keptFrom >= passEnd;
-        if (!isUrgent || holding.isEmpty() || (isPassOver && !isNewPassUseful())) {
+        if (holding.isEmpty() || (isPassOver && !isNewPassUseful())) {
             wantedBelow = 0;
+            carryBelow = 0;
             return;
         }
         if (isPassOver) {
@@ -128,7 +135,8 @@ public final class LogHolds {
             passEnd = logEnd.getAsLong();
             carriedInPass.set(0);
         }
-        wantedBelow = dueBelow;
+        wantedBelow = isUrgent ? dueBelow : 0;
+        carryBelow = dueBelow;
         lastWantedNanos = clock.nanoTime();
         holding.forEach(holder -> holder.wake.run());
     }

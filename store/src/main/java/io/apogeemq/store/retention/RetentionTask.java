@@ -367,12 +367,14 @@ public final class RetentionTask implements AutoCloseable {
     private Duration interval(RetentionConfig now) {
         boolean takesTurns = neighbours.shareTheDisk() && room != DiskRoom.AMPLE;
         Duration most = guard.isRefusing() || takesTurns ? REFUSING_INTERVAL : now.interval();
-        return Collections.min(List.of(now.interval(), waitsForHolders ? CARRYING_INTERVAL : most));
+        boolean awaitsCopies = waitsForHolders || requestedFiles.get() > 0;
+        return Collections.min(List.of(now.interval(), awaitsCopies ? CARRYING_INTERVAL : most));
     }
 
     /** Deletes at most one file; returns whether to continue at once. */
     private boolean look(RetentionConfig now) throws IOException {
         boolean wasChecked = isChecked(); // first, since the plan must know the result
+        boolean wasRequested = requestedFiles.get() > 0; // a later request is for the next round
         List<RetentionPlan.Removal> plan = plan(now);
         if (!plan.isEmpty() && !wasChecked && room == DiskRoom.AMPLE) {
             if (check == null || clock.nanoTime() - checkEndNanos >= 0) {
@@ -394,8 +396,9 @@ public final class RetentionTask implements AutoCloseable {
         }
         boolean isRequestUnfinished = !plan.isEmpty() && requestedFiles.get() > 0;
         deletedInRound = 0;
-        if (!isRequestUnfinished) {
-            requestedFiles.set(0);
+        if (wasRequested && !isRequestUnfinished) {
+            // A request waits for some rounds while messages are carried out of its files.
+            requestedFiles.updateAndGet(left -> holds.dueBelow() > 0 ? Math.max(0, left - 1) : 0);
         }
         if (derivedIsDue) {
             derivedIsDue = false;
