@@ -73,8 +73,8 @@ class ReloadedSettingsTest {
                 row("maxLmqConsumeQueueNum=0", () -> refuses("__LITE_TOPIC\1c" + names++)),
                 row("timerMaxDelaySec=60", () -> refuses("TIMER_DELAY_SEC\1" + 3600)),
                 row(
-                        "startDeliverTime=STRICT",
-                        () -> refuses("__STARTDELIVERTIME\1" + Long.MAX_VALUE)),
+                        "startDeliverTime=LENIENT",
+                        () -> !refuses("__STARTDELIVERTIME\1" + Long.MAX_VALUE)),
                 row("rejectTransactionMessage=true", () -> refuses(HALF)),
                 row("diskSpaceWarningLevelRatio=40", () -> refuses("")),
                 row("diskSpaceReserve=128k", () -> reserve.toFile().length() == 128 << 10),

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Settings of delayed messages, with RocketMQ's names and defaults. */
+/** Settings of delayed messages, with RocketMQ's names. */
 public final class DelayKeys {
     private static final int MOST_LEVELS = 1000;
 
@@ -24,7 +24,7 @@ public final class DelayKeys {
 
     public static final ConfigKey TIMER_MAX_DELAY =
             ConfigKey.duration("timerMaxDelaySec", TimeUnit.SECONDS)
-                    .defaultsTo(TimeUnit.DAYS.toSeconds(3))
+                    .defaultsTo(TimeUnit.DAYS.toSeconds(40))
                     .range(1, TimeUnit.DAYS.toSeconds(3653))
                     .reloadable()
                     .means("how far ahead the delivery time of a message may be, at most ten years")
@@ -32,9 +32,10 @@ public final class DelayKeys {
 
     public static final ConfigKey START_DELIVER_TIME =
             ConfigKey.oneOf("startDeliverTime", StartDeliverTime.class)
+                    .defaultsTo("STRICT")
                     .reloadable()
                     .means(
-                            "for the clouds' property __STARTDELIVERTIME. LENIENT: a message that can't wait arrives at once; STRICT: it is refused; OFF: no message waits")
+                            "for the clouds' property __STARTDELIVERTIME. STRICT: a message that can't wait is refused; LENIENT: it arrives at once; OFF: no message waits")
                     .build();
     public static final ConfigKey TIMER_LOG_FILE_BYTES =
             ConfigKey.bytes("mappedFileSizeTimerLog")

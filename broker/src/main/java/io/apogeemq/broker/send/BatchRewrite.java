@@ -1,5 +1,6 @@
 package io.apogeemq.broker.send;
 
+import io.apogeemq.broker.send.PropertyNames.Treatment;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.message.RecordLayout;
@@ -9,8 +10,8 @@ import io.apogeemq.store.append.BatchCheck;
  * Does for the messages of a batch what {@link PropertyRewrite} does for a single one, within the
  * record: removes broker-only properties, and adds region, trace switch and cluster.
  *
- * <p>As in RocketMQ, the messages of a batch arrive at once, whatever their properties say. Those that
- * ask for a delay or a transaction are removed, so that consumers don't take the message for such a one.
+ * <p>The messages of a batch arrive at once, so {@link BatchedWaits} refuses one that has to wait. Delays and
+ * transactions that are over are removed, so that consumers don't take the message for such a one.
  *
  * <p>Hot path: no allocation; a second pass only for messages with such properties.
  *
@@ -23,9 +24,10 @@ final class BatchRewrite implements BatchCheck {
 
     private final PropertyNames names;
     private final byte[] suffix;
-    private StartTimes startTimes; // null between batches
+    private BatchedWaits waits; // null between batches
     private String topic = "";
     private boolean needsFilter; // the current message
+    private boolean mayWait; // the same
 
     /**
      * @param suffix encoded properties added to every message
@@ -35,19 +37,20 @@ final class BatchRewrite implements BatchCheck {
         this.suffix = suffix;
     }
 
-    BatchRewrite begin(String topic, StartTimes startTimes) {
+    BatchRewrite begin(String topic, BatchedWaits waits) {
         this.topic = topic;
-        this.startTimes = startTimes;
+        this.waits = waits;
         return this;
     }
 
     void end() {
-        startTimes = null;
+        waits = null;
     }
 
     @Override
     public void message(int index, int bodyBytes) {
         needsFilter = false;
+        mayWait = false;
     }
 
     @Override
@@ -57,8 +60,11 @@ final class BatchRewrite implements BatchCheck {
 
     @Override
     public void property(byte[] text, int start, int end) {
-        startTimes.checkInBatch(topic, text, start, end);
-        needsFilter = needsFilter || !stays(text, start, end);
+        Treatment treatment = treatmentOf(text, start, end);
+        needsFilter |= !stays(treatment);
+        mayWait |=
+                treatment == Treatment.START_TIME
+                        || (treatment != Treatment.DROP && !stays(treatment));
     }
 
     @Override
@@ -68,6 +74,9 @@ final class BatchRewrite implements BatchCheck {
 
     @Override
     public int rewrite(byte[] text, int start, int end) {
+        if (mayWait) {
+            waits.check(topic, text, start, end - start);
+        }
         int at = needsFilter ? filter(text, start, end) : end;
         if (at > start && text[at - 1] != VALUE_END) {
             text[at++] = VALUE_END;
@@ -85,7 +94,7 @@ final class BatchRewrite implements BatchCheck {
         int from = start;
         while (from < end) {
             int entryEnd = PropertyScanner.valueEnd(text, from, end);
-            if (stays(text, from, entryEnd)) {
+            if (stays(treatmentOf(text, from, entryEnd))) {
                 System.arraycopy(text, from, text, to, entryEnd - from);
                 to += entryEnd - from;
                 text[to++] = VALUE_END;
@@ -95,12 +104,14 @@ final class BatchRewrite implements BatchCheck {
         return to;
     }
 
-    private boolean stays(byte[] text, int start, int end) {
+    private Treatment treatmentOf(byte[] text, int start, int end) {
         int nameEnd = PropertyScanner.nameEnd(text, start, end);
-        if (nameEnd == start || nameEnd >= end - 1) {
-            return false; // malformed
-        }
-        return switch (names.of(text, start, nameEnd - start)) {
+        boolean isMalformed = nameEnd == start || nameEnd >= end - 1;
+        return isMalformed ? Treatment.DROP : names.of(text, start, nameEnd - start);
+    }
+
+    private static boolean stays(Treatment treatment) {
+        return switch (treatment) {
             case KEEP, UNIQUE_KEY, WAIT, START_TIME, SHARDING_KEY, PRIORITY, REQUESTER -> true;
             case DROP, TRANSACTION, DELAY_LEVEL, DELAY_SECONDS, DELAY_MILLIS, DELIVER_AT -> false;
             case ADDRESS, DROPPED_ADDRESS -> throw LightSends.inBatch();

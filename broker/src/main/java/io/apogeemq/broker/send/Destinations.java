@@ -42,6 +42,7 @@ final class Destinations {
     private final OpenTransactions transactions;
     private final LongToIntFunction timersInSecond;
     private final StartTimes startTimes;
+    private final BatchedWaits batchedWaits;
     private final HostAddress storeHost;
 
     /** @param timersInSecond number of messages that are already due in a second */
@@ -52,6 +53,7 @@ final class Destinations {
             LongToIntFunction timersInSecond,
             StartTimes startTimes) {
         this.startTimes = startTimes;
+        this.batchedWaits = new BatchedWaits(startTimes, host.clock());
         this.host = host;
         this.config = config;
         this.transactions = transactions;
@@ -85,6 +87,9 @@ final class Destinations {
     private Optional<String> whyNoTimer(Send send) {
         PropertyRewrite properties = send.properties;
         long due = properties.startTime();
+        if (due == StartTimes.MALFORMED) {
+            return Optional.of("its value is no time in milliseconds since 1970");
+        }
         if (properties.opensTransaction(send.header.producerGroup())) {
             return Optional.of("it is in a transaction");
         }
@@ -155,6 +160,10 @@ final class Destinations {
 
     private BatchAppendRequest batch(Send send) {
         SendMessageRequestHeader header = send.header;
+        if (send.properties.mayWait()) { // of the batch as a whole
+            batchedWaits.check(
+                    send.topic.topicName(), send.properties.bytes(), 0, send.properties.length());
+        }
         return new BatchAppendRequest(
                 send.topic.topicName(),
                 send.queueId,
@@ -164,7 +173,7 @@ final class Destinations {
                 storeHost,
                 header.reconsumeTimes(),
                 send.request.body().nioBuffer(),
-                send.batchRewrite.begin(send.topic.topicName(), startTimes));
+                send.batchRewrite.begin(send.topic.topicName(), batchedWaits));
     }
 
     /** When a message is to be delivered, or {@link Send#NOW}. */

@@ -65,6 +65,13 @@ final class IllegalMessage {
                         + " transaction is committed");
     }
 
+    static RequestRefused waitsInBatch(String property) {
+        return illegal(
+                "a batch is delivered at once, but this one has the property "
+                        + property
+                        + ": send that message alone, or without the property");
+    }
+
     static RequestRefused transactionWithoutGroup() {
         return illegal(
                 "a transactional message needs the property PGROUP: only that producer group can"

@@ -32,15 +32,15 @@ final class PackedSend {
     private final Supplier<SendConfig> config;
     private final Repeats repeats;
     private final Receipts receipts;
-    private final StartTimes startTimes;
+    private final BatchedWaits waits;
 
     PackedSend(
             Core core,
             Supplier<SendConfig> config,
             Repeats repeats,
             Receipts receipts,
-            StartTimes startTimes) {
-        this.startTimes = startTimes;
+            BatchedWaits waits) {
+        this.waits = waits;
         this.store = core.host().store();
         this.stats = core.stats().counters();
         this.config = config;
@@ -143,8 +143,7 @@ final class PackedSend {
                     plain, batch.propertiesPosition(), batch.propertiesLength())) {
                 throw LightSends.inBatch();
             }
-            startTimes.checkInPacked(
-                    topic, plain, batch.propertiesPosition(), batch.propertiesLength());
+            waits.check(topic, plain, batch.propertiesPosition(), batch.propertiesLength());
         }
         return PackedBatch.requirePossible(messages);
     }

@@ -197,7 +197,14 @@ final class PropertyRewrite {
                 uniqueKeyOffset = length + valueStart - start;
                 uniqueKeyLength = valueLength;
             }
-            case START_TIME -> startTime = StartTimes.parse(text, valueStart, valueLength);
+            case START_TIME ->
+                    startTime =
+                            StartTimes.parse(
+                                    new String(
+                                            text,
+                                            valueStart,
+                                            valueLength,
+                                            StandardCharsets.US_ASCII));
             case SHARDING_KEY -> hasShardingKey = true;
             case PRIORITY ->
                     priority =
@@ -427,6 +434,11 @@ final class PropertyRewrite {
     /** The delivery time of a cloud's client; 0 if it has none, or one of Apache's properties counts. */
     long startTime() {
         return timer == Treatment.KEEP && delayLevel == 0 ? startTime : 0;
+    }
+
+    /** Whether the message has any property that can hold it back. */
+    boolean mayWait() {
+        return delayLevel > 0 || timer != Treatment.KEEP || startTime > 0 || isTransactional;
     }
 
     /** Makes that the delivery time. */

@@ -97,7 +97,12 @@ public final class SendFeature {
                 requesters,
                 new Destinations(host, config, needs.transactions, needs.timers, startTimes),
                 new LightSends(core),
-                new PackedSend(core, config, repeats, receipts, startTimes),
+                new PackedSend(
+                        core,
+                        config,
+                        repeats,
+                        receipts,
+                        new BatchedWaits(startTimes, host.clock())),
                 repeats,
                 new Appends(core, needs.transactions),
                 receipts,

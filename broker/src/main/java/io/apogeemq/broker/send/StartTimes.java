@@ -5,31 +5,25 @@ import io.apogeemq.broker.config.DelayKeys.StartDeliverTime;
 import io.apogeemq.broker.config.LiveConfig;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.LogThrottle;
-import io.apogeemq.common.message.ByteSearch;
-import io.apogeemq.common.message.MessageProperties;
-import io.apogeemq.common.message.PropertyKeys;
-import io.apogeemq.common.message.PropertyScanner;
 import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.protocol.admin.StatusKeys;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the delivery time that clients of the clouds put into {@code __STARTDELIVERTIME}. Apache's broker ignores that property,
- * so by default no message is refused for it: one that can't wait arrives at once, and is reported.
+ * Handles the delivery time that clients of the clouds put into {@code __STARTDELIVERTIME}. A message that can't wait
+ * for it is refused. Under {@code startDeliverTime=LENIENT} it arrives at once, and is reported.
  *
  * <p>Threads: safe for any thread. Errors: {@link RequestRefused}.
  */
 final class StartTimes {
     private static final Logger log = LoggerFactory.getLogger(StartTimes.class);
-    private static final byte[] NAME =
-            PropertyKeys.START_DELIVER_TIME.getBytes(StandardCharsets.US_ASCII);
-    private static final String IN_BATCH = "it is in a batch";
+
+    /** Stands for a value that is no number. It lies further ahead than any message can wait. */
+    static final long MALFORMED = Long.MAX_VALUE;
+
     private static final Duration REPORTED = Duration.ofDays(1);
 
     private record Early(String topic, String why, long nanos) {}
@@ -45,12 +39,12 @@ final class StartTimes {
         this.warnings = new LogThrottle(Duration.ofMinutes(1), clock);
     }
 
-    /** The time in a value of the property; 0 if it is no number. */
-    static long parse(byte[] text, int start, int length) {
+    /** The number in a value of a property, or {@link #MALFORMED}. */
+    static long parse(String value) {
         try {
-            return Long.parseLong(new String(text, start, length, StandardCharsets.US_ASCII));
+            return Long.parseLong(value);
         } catch (NumberFormatException e) {
-            return 0;
+            return MALFORMED;
         }
     }
 
@@ -63,39 +57,13 @@ final class StartTimes {
                 && !TopicName.isDeadLetter(topic);
     }
 
-    /** Takes one property of a message in a batch. Hot. */
-    void checkInBatch(String topic, byte[] text, int start, int end) {
-        int value = start + NAME.length + 1;
-        if (value < end
-                && text[value - 1] == MessageProperties.NAME_END
-                && Arrays.equals(text, start, value - 1, NAME, 0, NAME.length)
-                && isAhead(topic, parse(text, value, end - value))) {
-            cannotWait(topic, IN_BATCH);
-        }
-    }
-
-    /** Takes all properties of a message in a packed batch. Hot: few have a V, which is quick to find. */
-    void checkInPacked(String topic, ByteBuffer text, int at, int length) {
-        if (ByteSearch.first(text, at, at + length, (byte) 'V') == at + length) {
-            return;
-        }
-        long found = PropertyScanner.find(text, at, length, NAME);
-        if (found != PropertyScanner.NOT_FOUND) {
-            byte[] value = new byte[PropertyScanner.length(found)];
-            text.get(PropertyScanner.position(found), value);
-            if (isAhead(topic, parse(value, 0, value.length))) {
-                cannotWait(topic, IN_BATCH);
-            }
-        }
-    }
-
     /** Refuses the message, or notes that it arrives at once. */
     void cannotWait(String topic, String why) {
         if (mode() == StartDeliverTime.STRICT) {
             throw IllegalMessage.illegal(
                     "the message can't wait for its __STARTDELIVERTIME, because "
                             + why
-                            + " (startDeliverTime=STRICT)");
+                            + "; change that, or set startDeliverTime=LENIENT to have such messages delivered at once");
         }
         latest = new Early(topic, why, clock.nanoTime());
         warnings.warn(

@@ -16,9 +16,6 @@ import java.util.Optional;
  * <p>Threads: as the record.
  */
 record HalfRecord(SourceRecord record) {
-    /** The name in Aliyun's client. */
-    private static final String IMMUNITY_OF_CLOUDS = "CheckImmunityTimeInSeconds";
-
     boolean isInHalfTopic() {
         return record.topic().equals(TopicName.TRANSACTION_HALF) && record.queueId() == 0;
     }
@@ -65,7 +62,7 @@ record HalfRecord(SourceRecord record) {
         long seconds =
                 numberOr(
                         PropertyKeys.CHECK_IMMUNITY_TIME_IN_SECONDS,
-                        numberOr(IMMUNITY_OF_CLOUDS, -1));
+                        numberOr(PropertyKeys.CHECK_IMMUNITY_OF_CLOUDS, -1));
         return seconds < 0 ? usual.toMillis() : Duration.ofSeconds(seconds).toMillis();
     }
 

@@ -67,8 +67,8 @@ class TimersTest {
     @CsvSource(
             delimiter = ';',
             value = {
-                "TIMER_DELAY_SEC; 345600; 13; timer message illegal, the delay of '345600' s is longer"
-                        + " than timerMaxDelaySec=259200: deliver it earlier, or raise the setting",
+                "TIMER_DELAY_SEC; 3542400; 13; timer message illegal, the delay of '3542400' s is longer"
+                        + " than timerMaxDelaySec=3456000: deliver it earlier, or raise the setting",
                 "TIMER_DELAY_MS; abc; 13; property TIMER_DELAY_MS 'abc' is not an integer",
                 "TIMER_DELAY_SEC; 9223372036854775807; 13; ",
                 "TIMER_DELIVER_MS; 1000; 0; ",

@@ -1,6 +1,7 @@
 package io.apogeemq.broker.send;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.broker.BrokerFixture;
 import io.apogeemq.broker.BrokerFixture.Answer;
@@ -8,8 +9,11 @@ import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.MessageProperties;
+import io.apogeemq.common.message.PropertyKeys;
+import io.apogeemq.common.message.PropertyKeys.Trait;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.protocol.send.SendMessageRequestHeader;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -75,6 +79,30 @@ class BatchPropertiesTest {
 
         for (int i = 0; i < sent.size(); i++) {
             assertEquals(stored(1, i).asMap(), stored(0, i).asMap(), "seed " + seed);
+        }
+    }
+
+    /** Clients gather single sends unless the table of properties forbids it. */
+    @Test
+    void everyPropertyThatClientsGatherMeansTheSameInABatch() throws IllegalAccessException {
+        String later = Long.toString(System.currentTimeMillis() + 3_600_000);
+        int queueOffset = 0;
+        for (Field field : PropertyKeys.class.getFields()) {
+            String name = (String) field.get(null);
+            assertTrue(
+                    PropertyKeys.isReserved(name) || Trait.FREE.names().contains(name),
+                    name + " needs a row in PropertyKeys.Trait");
+            for (String value :
+                    Trait.BATCHED.isOf(name) ? List.of("3", "true", later) : List.<String>of()) {
+                String text = "UNIQ_KEY\1k\2" + name + "\1" + value + "\2";
+                Answer alone = broker.send("B", 1, text);
+                sendBatch(List.of(text));
+
+                assertEquals(ResponseCode.SUCCESS, alone.code(), text);
+                assertEquals(queueOffset + 1, broker.maxOffset("B", 1), text);
+                assertEquals(stored(1, queueOffset).asMap(), stored(0, queueOffset).asMap());
+                queueOffset++;
+            }
         }
     }
 

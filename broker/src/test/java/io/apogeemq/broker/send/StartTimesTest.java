@@ -69,11 +69,29 @@ class StartTimesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"tomorrow", "-5", "1000", "1e13", "99999999999999999999"})
-    void aValueThatIsNoTimeAheadChangesNothing(String value) {
-        broker.set("startDeliverTime=STRICT");
-
+    @ValueSource(strings = {"-5", "0", "1000"})
+    void aTimeThatHasPassedChangesNothing(String value) {
         assertTrue(arrivesAtOnce(NAME + "\1" + value + "\2"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tomorrow", "1e13", "99999999999999999999"})
+    void aValueThatIsNoTimeIsRefusedUnlessTheBrokerIsLenient(String value) {
+        Answer refused = broker.send("T", 0, NAME + "\1" + value + "\2");
+        broker.set("startDeliverTime=LENIENT");
+
+        assertEquals(ResponseCode.MESSAGE_ILLEGAL, refused.code());
+        assertTrue(refused.remark().contains("startDeliverTime=LENIENT"), refused.remark());
+        assertTrue(arrivesAtOnce(NAME + "\1" + value + "\2"));
+    }
+
+    @Test
+    void aMessageMayWaitForFortyDays() {
+        assertFalse(arrivesAtOnce(in(Duration.ofDays(40))));
+
+        broker.restartAfter(Duration.ofDays(40));
+
+        broker.awaitVisible("T", 0, 2);
     }
 
     @Test
@@ -99,14 +117,14 @@ class StartTimesTest {
                 "batch",
                 "packed batch"
             })
-    void oneThatCannotWaitIsTakenAndReportedUnlessTheBrokerIsStrict(String obstacle) {
+    void oneThatCannotWaitIsRefusedUnlessTheBrokerIsLenient(String obstacle) {
         broker.createTopic("P", 1, 6, "+queue.type=BatchCQ");
         broker.createTopic("L", 1, 6, "+message.type=LITE");
         String reason = obstacle.replace("packed ", "");
 
-        Answer taken = sendWith(obstacle);
-        broker.set("startDeliverTime=STRICT");
         Answer refused = sendWith(obstacle);
+        broker.set("startDeliverTime=LENIENT");
+        Answer taken = sendWith(obstacle);
 
         assertEquals(ResponseCode.SUCCESS, taken.code(), taken.remark());
         assertTrue(broker.status().get(StatusKeys.EARLY_REASON).contains(reason));
@@ -116,7 +134,7 @@ class StartTimesTest {
 
     private Answer sendWith(String obstacle) {
         return switch (obstacle) {
-            case "timerMaxDelaySec" -> broker.send("T", 0, in(Duration.ofDays(40)));
+            case "timerMaxDelaySec" -> broker.send("T", 0, in(Duration.ofDays(41)));
             case "transaction" -> broker.send("T", 0, in(HOUR) + "TRAN_MSG\1true\2PGROUP\1PG\2");
             case "lite topic" -> broker.send("L", 0, in(HOUR) + "__LITE_TOPIC\1chat\2");
             case "no room" ->

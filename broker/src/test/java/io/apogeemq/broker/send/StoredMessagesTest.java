@@ -135,26 +135,33 @@ class StoredMessagesTest {
     }
 
     @Test
-    void deliversABatchAtOnceWhateverItsMessagesAskFor() {
+    void refusesABatchWithAMessageThatHasToWait() {
         try (BrokerFixture broker = new BrokerFixture(directory)) {
             broker.createTopic("B", 1, 6);
+            broker.createTopic("P", 1, 6, "+queue.type=BatchCQ");
 
-            for (byte[] batch :
-                    List.of(
-                            batchOf(
-                                    "timer",
-                                    "TIMER_DELAY_SEC\1" + "900\2",
-                                    "level",
-                                    "DELAY\1" + "18\2"),
-                            batchOf("half", "TRAN_MSG\1true\2", "", ""))) {
-                Answer answer = BrokerFixture.get(broker.sendAsync(batchTo("B"), "", batch));
-                assertEquals(ResponseCode.SUCCESS, answer.code(), answer.remark());
+            for (String topic : List.of("B", "P")) {
+                for (String wait :
+                        List.of(
+                                "TIMER_DELAY_SEC\1" + "900\2",
+                                "TIMER_DELAY_MS\1" + "soon\2",
+                                "REAL_TOPIC\1A\2TIMER_DELIVER_MS\1" + Long.MAX_VALUE + "\2",
+                                "DELAY\1" + "18\2",
+                                "TRAN_MSG\1true\2")) {
+                    for (var sent :
+                            List.of(
+                                    broker.sendAsync(
+                                            batchTo(topic), "", batchOf("a", "", "b", wait)),
+                                    broker.sendAsync(
+                                            batchTo(topic), wait, batchOf("a", "", "b", "")))) {
+                        Answer answer = BrokerFixture.get(sent);
+                        assertEquals(ResponseCode.MESSAGE_ILLEGAL, answer.code(), topic + wait);
+                    }
+                }
+                byte[] past = batchOf("a", "DELAY\1" + "0\2", "b", "TIMER_DELIVER_MS\1" + "5\2");
+                Answer answer = BrokerFixture.get(broker.sendAsync(batchTo(topic), "", past));
+                assertEquals(0, answer.number("queueOffset"), answer.remark());
             }
-            broker.restart();
-
-            assertEquals(
-                    List.of(5, 5, 4, 0),
-                    pull(broker, "B", 0, 0, 4).stream().map(it -> it.body().length).toList());
         }
     }
 

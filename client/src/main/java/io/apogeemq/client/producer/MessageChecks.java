@@ -126,15 +126,6 @@ final class MessageChecks {
         }
     }
 
-    /**
-     * Whether brokers treat the message in a batch as they do alone. They ignore most reserved
-     * properties there.
-     */
-    static boolean fitsIntoBatch(Message message) {
-        return !TopicName.isRetry(message.topic())
-                && !message.properties().anyName(name -> !PropertyKeys.Trait.BATCHED.isOf(name));
-    }
-
     static boolean isDelayed(MessageProperties properties) {
         return properties.has(PropertyKeys.DELAY)
                 || properties.has(PropertyKeys.TIMER_DELAY_SEC)

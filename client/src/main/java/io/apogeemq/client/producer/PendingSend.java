@@ -1,5 +1,6 @@
 package io.apogeemq.client.producer;
 
+import io.apogeemq.common.message.BatchProperties;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.message.PropertyKeys;
@@ -49,7 +50,7 @@ final class PendingSend extends CompletableFuture<SendReceipt> {
         this.body = body;
         this.sysFlag = sysFlag;
         this.plainBytes = message.body().length;
-        this.fitsIntoBatch = MessageChecks.fitsIntoBatch(message);
+        this.fitsIntoBatch = BatchProperties.fitsIntoBatch(message);
         this.beganNanos = beganNanos;
         this.timeoutNanos = timeoutNanos;
         this.deadlineNanos = beganNanos + timeoutNanos;

@@ -16,6 +16,7 @@ import io.apogeemq.client.error.TimedOutException;
 import io.apogeemq.client.fake.FakeBroker;
 import io.apogeemq.client.fake.FakeNameServer;
 import io.apogeemq.common.Live;
+import io.apogeemq.common.message.BatchProperties;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.MessageProperties;
 import io.apogeemq.common.topic.MessageQueue;
@@ -358,6 +359,14 @@ class SendLineTest {
 
             assertEquals(RequestCode.SEND_MESSAGE_V2, broker.sends().get(1).code());
         }
+    }
+
+    @Test
+    void theTimersOfTheCloudsAndDeadLettersAreNotGathered() {
+        var timer = Message.builder("orders").property("__STARTDELIVERTIME", "9999999999999");
+
+        assertFalse(BatchProperties.fitsIntoBatch(timer.body("a").build()));
+        assertFalse(BatchProperties.fitsIntoBatch(Message.builder("%DLQ%g").body("a").build()));
     }
 
     @Test

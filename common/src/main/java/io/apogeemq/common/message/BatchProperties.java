@@ -1,5 +1,6 @@
 package io.apogeemq.common.message;
 
+import io.apogeemq.common.topic.TopicName;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -17,6 +18,13 @@ public final class BatchProperties {
     private static final byte[] TRANSIENT = ascii(PropertyKeys.TRANSIENT_PREFIX);
 
     private BatchProperties() {}
+
+    /** Whether brokers treat the message in a batch as they do alone. Only such messages may be gathered. */
+    public static boolean fitsIntoBatch(Message message) {
+        return !TopicName.isRetry(message.topic())
+                && !TopicName.isDeadLetter(message.topic())
+                && !message.properties().anyName(name -> !PropertyKeys.Trait.BATCHED.isOf(name));
+    }
 
     /**
      * Copies the properties of {@code text[start .. end)} that stay, each with its terminator.

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Reserved property names. Source: store spec, "CommitLog" section 4. */
+/** The property names that brokers act on. Each needs a row in {@link Trait}. Source: store spec, "CommitLog" section 4. */
 public final class PropertyKeys {
     // set by applications through Message
     /** Message keys, separated by a space. */
@@ -37,6 +37,9 @@ public final class PropertyKeys {
     public static final String BUYER_ID = "BUYER_ID";
     public static final String INSTANCE_ID = "INSTANCE_ID";
     public static final String CHECK_IMMUNITY_TIME_IN_SECONDS = "CHECK_IMMUNITY_TIME_IN_SECONDS";
+
+    /** The same in Aliyun's client. It is not reserved. */
+    public static final String CHECK_IMMUNITY_OF_CLOUDS = "CheckImmunityTimeInSeconds";
 
     // identity
     /** The message id assigned by the producer. */
@@ -147,7 +150,7 @@ public final class PropertyKeys {
         OF_TOPIC,
         /** It enters a message in further queues, so that message can't be in a batch. */
         ADDRESS,
-        /** It holds a message back. Batches arrive at once, and lose it. */
+        /** It holds a message back. A batch is refused for it, or loses it if the wait is over. */
         WAITS,
         /** It means the same in a batch as alone. */
         BATCHED,
@@ -170,12 +173,14 @@ public final class PropertyKeys {
             row(TIMER_DELAY_SEC, DISTINCT, WAITS, NOT_RETRIED);
             row(TIMER_DELAY_MS, DISTINCT, WAITS, NOT_RETRIED);
             row(TIMER_DELIVER_MS, DISTINCT, WAITS, NOT_RETRIED);
+            row(START_DELIVER_TIME, FREE, DISTINCT, SENT_ON);
             row(SHARDING_KEY, DISTINCT, SENT_ON, BATCHED);
             row(PRIORITY, DISTINCT, SENT_ON);
             row(LITE_TOPIC, ADDRESS, FREE, DISTINCT, OF_TOPIC);
             row(BUYER_ID, DISTINCT, SENT_ON);
             row(INSTANCE_ID, DISTINCT);
             row(CHECK_IMMUNITY_TIME_IN_SECONDS, OF_EXCHANGE);
+            row(CHECK_IMMUNITY_OF_CLOUDS, FREE, DISTINCT, SENT_ON, BATCHED);
             row(UNIQUE_KEY, SENT_ON, BATCHED);
             row(EXTEND_UNIQUE_INFO);
             row(DUPLICATE_INFO);

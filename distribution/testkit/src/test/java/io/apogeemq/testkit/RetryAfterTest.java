@@ -18,10 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Retries that wait longer than any delay level. */
-@WithEmbeddedBroker
+@WithEmbeddedBroker(settings = "timerMaxDelaySec=3d")
 @Live
 class RetryAfterTest {
-    /** The broker's default {@code timerMaxDelaySec} is 72 hours. */
     @ParameterizedTest
     @CsvSource({"5, 5", "100, 72"})
     void theBrokerWaitsAsLongAsAskedUpToItsLimit(int askedHours, int hours, EmbeddedBroker broker) {

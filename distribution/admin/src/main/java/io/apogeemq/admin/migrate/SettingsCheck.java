@@ -79,7 +79,8 @@ final class SettingsCheck {
             String after = slave.getOrDefault(key, absent);
             if (before != null
                     && after != null
-                    && !SettingValue.of(key, before).equals(SettingValue.of(key, after))) {
+                    && !SettingValue.of(key, before).equals(SettingValue.of(key, after))
+                    && !isLongerDelay(key, before, after)) {
                 differing.put(key, before);
                 String verdict = accepted.contains(key) ? "accepted" : "differs";
                 progress.say(
@@ -100,5 +101,12 @@ final class SettingsCheck {
                             + String.join(",", differing.keySet()));
         }
         progress.say("  ok: settings");
+    }
+
+    /** Our default is longer than Apache's, which refuses no message that was taken before. */
+    private static boolean isLongerDelay(String key, String before, String after) {
+        return key.equals("timerMaxDelaySec")
+                && Stream.of(before, after).allMatch(it -> it.matches("\\d{1,18}"))
+                && Long.parseLong(after) > Long.parseLong(before);
     }
 }

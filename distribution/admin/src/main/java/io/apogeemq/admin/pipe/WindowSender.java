@@ -12,10 +12,10 @@ import io.apogeemq.client.producer.SendReceipt;
 import io.apogeemq.common.concurrent.Deadline;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.message.BatchProperties;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.common.message.PropertyKeys;
 import io.apogeemq.common.message.UniqueKeys;
-import io.apogeemq.common.topic.TopicName;
 import io.apogeemq.remoting.code.Remarks;
 import io.apogeemq.remoting.code.ResponseCode;
 import java.security.SecureRandom;
@@ -97,7 +97,10 @@ final class WindowSender implements AutoCloseable {
         Optional<SourceQueue> selector = source.filter(any -> own.isEmpty());
         String lane =
                 own.or(() -> selector.map(Object::toString))
-                        .orElse(fitsIntoBatch(message) ? "plain" : "line " + number);
+                        .orElse(
+                                BatchProperties.fitsIntoBatch(message)
+                                        ? "plain"
+                                        : "line " + number);
         SendOptions options =
                 selector.map(SendOptions.DEFAULT::withSelector).orElse(SendOptions.DEFAULT);
         List<Line> before = window.get(lane);
@@ -105,7 +108,8 @@ final class WindowSender implements AutoCloseable {
         if (messages >= Math.min(MAX_MESSAGES, 1 + (stored + repeats) / GROWTH)
                 || bytes + size > MAX_BYTES
                 || (before != null
-                        && !(fitsIntoBatch(message) && fitsIntoBatch(before.get(0).message)))) {
+                        && !(BatchProperties.fitsIntoBatch(message)
+                                && BatchProperties.fitsIntoBatch(before.get(0).message)))) {
             flush();
         }
         String id = ids.next();
@@ -123,12 +127,6 @@ final class WindowSender implements AutoCloseable {
                 .map(it -> "lite " + it)
                 .or(() -> message.messageGroup().map(it -> "group " + it))
                 .or(() -> message.priority().stream().mapToObj(it -> "priority " + it).findAny());
-    }
-
-    private static boolean fitsIntoBatch(Message message) {
-        return !TopicName.isRetry(message.topic())
-                && !TopicName.isDeadLetter(message.topic())
-                && !message.properties().anyName(it -> !PropertyKeys.Trait.BATCHED.isOf(it));
     }
 
     /** Returns when all that was added is confirmed. */

@@ -744,7 +744,7 @@ class DoctorTest {
 
     @Test
     void namesATimedMessageThatCouldNotWait() {
-        servers.startMaster("m");
+        servers.startMaster("m", "startDeliverTime=LENIENT");
         patient.createTopic("Orders", 1);
         try (var producer =
                 Producer.builder().connections(patient.admin().connections()).group("P").build()) {
