@@ -164,8 +164,9 @@ public final class HttpServer implements AutoCloseable {
 
     /** Refuses a request that lacks what TLS requires. */
     void checkTls(Channel channel, String target) {
-        Optional<String> objection = loops.tls().objection(channel);
-        if (objection.isPresent() && !probes.contains(target)) {
+        Optional<String> objection =
+                probes.contains(target) ? Optional.empty() : loops.tls().objection(channel);
+        if (objection.isPresent()) {
             throw new HttpError(403, objection.get());
         }
     }

@@ -21,6 +21,7 @@ import io.apogeemq.remoting.protocol.guard.AccessState;
 import io.apogeemq.remoting.protocol.guard.Identity;
 import io.apogeemq.remoting.protocol.guard.ToleratedClients;
 import io.apogeemq.remoting.protocol.user.OldPasswordClients;
+import io.apogeemq.remoting.tls.PlaintextPeers;
 import io.apogeemq.remoting.tls.TlsMode;
 import io.apogeemq.remoting.tls.TlsServer;
 import java.net.InetAddress;
@@ -439,10 +440,15 @@ public final class Guard implements AutoCloseable {
 
     /** Whom the server would refuse if it were closed. */
     public ToleratedClients tolerated() {
+        var plaintext =
+                tls.map(TlsServer::plaintextPeers)
+                        .orElse(new PlaintextPeers.Seen(List.of(), Map.of(), 0));
         return new ToleratedClients(
                 audit.tolerated().all(),
-                tls.map(TlsServer::plaintextPeers).orElse(List.of()),
-                audit.tolerated().ageMillis());
+                plaintext.connected(),
+                audit.tolerated().ageMillis(),
+                plaintext.former(),
+                plaintext.notedMillis());
     }
 
     /** Who signs with the previous password of a user. The first question may only begin the watch. */

@@ -7,15 +7,11 @@ import io.apogeemq.remoting.balancer.Balancers;
 import io.apogeemq.remoting.tls.ServerTls.ClientCertificate;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLEngine;
 import org.slf4j.Logger;
@@ -61,7 +57,7 @@ public final class TlsServer implements AutoCloseable {
     private final OwnCertificate ownCertificate;
     private final Duration handshakeTimeout;
     private final OpenHandshakes handshakes;
-    private final Map<InetAddress, Integer> plaintext = new ConcurrentHashMap<>(); // connections
+    private final PlaintextPeers plaintext = new PlaintextPeers(Clock.SYSTEM);
 
     private final BoundedExecutor workers;
     private final LogThrottle failures = new LogThrottle(LOG_INTERVAL, Clock.SYSTEM);
@@ -108,21 +104,16 @@ public final class TlsServer implements AutoCloseable {
         return ownCertificate;
     }
 
-    /** The IP addresses that have a connection without TLS. */
-    public List<String> plaintextPeers() {
-        return plaintext.keySet().stream().map(InetAddress::getHostAddress).sorted().toList();
+    /** Who is served without TLS, or was. */
+    public PlaintextPeers.Seen plaintextPeers() {
+        return plaintext.seen();
     }
 
     /** Counts it until it closes. */
     void notePlaintext(Channel channel) {
-        if (channel.remoteAddress() instanceof InetSocketAddress peer) {
-            plaintext.merge(peer.getAddress(), 1, Integer::sum);
-            channel.closeFuture()
-                    .addListener(
-                            closed ->
-                                    plaintext.computeIfPresent(
-                                            peer.getAddress(),
-                                            (any, count) -> count > 1 ? count - 1 : null));
+        if (Balancers.clientOf(channel) instanceof InetSocketAddress peer) {
+            plaintext.connected(peer.getAddress());
+            channel.closeFuture().addListener(closed -> plaintext.left(peer.getAddress()));
         }
     }
 
@@ -180,12 +171,16 @@ public final class TlsServer implements AutoCloseable {
         accepted.pipeline().addFirst(new FirstByte(this, protocol));
     }
 
-    /** Why a channel that has sent bytes must not be served; empty if it may. */
+    /** Why a request over HTTP must not be served; empty if it may. A probe is not asked about, since it needs no TLS. */
     public Optional<String> objection(Channel channel) {
         if (!TlsStarted.isOn(channel)) {
-            return mode() == TlsMode.ENFORCING
-                    ? Optional.of("this port requires TLS; use https://")
-                    : Optional.empty();
+            if (mode() == TlsMode.ENFORCING) {
+                return Optional.of("this port requires TLS; use https://");
+            }
+            if (Balancers.clientOf(channel) instanceof InetSocketAddress peer) {
+                plaintext.served(peer.getAddress());
+            }
+            return Optional.empty();
         }
         return settings.clientCertificate() == ClientCertificate.REQUIRE
                         && !ServerHandshake.hasPeerCertificate(channel)

@@ -1,5 +1,6 @@
 package io.apogeemq.remoting.tls;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +66,20 @@ class TlsConnectionTest {
             assertEquals(Optional.empty(), port.loops().tls().certificateExpiry());
             assertEquals(mode, probe.mode());
             assertEquals(mode != TlsMode.DISABLED, probe.isGenerated());
+        }
+    }
+
+    @Test
+    void aPlaintextClientIsRememberedAfterItHasLeft() {
+        try (var port = new EchoPort(Map.of())) {
+            assertEquals("ok", port.attempt(ClientTls.unverified()));
+            assertEquals(Map.of(), port.loops().tls().plaintextPeers().former());
+
+            assertEquals("ok", port.attempt(ClientTls.OFF));
+
+            await().atMost(EchoPort.PATIENCE)
+                    .until(() -> port.loops().tls().plaintextPeers().connected().isEmpty());
+            assertEquals(Set.of(HOST), port.loops().tls().plaintextPeers().former().keySet());
         }
     }
 

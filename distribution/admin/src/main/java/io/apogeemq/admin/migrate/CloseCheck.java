@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -42,12 +43,18 @@ public final class CloseCheck {
     private record User(String name, String type, List<String> rules, List<String> sets)
             implements BoundBody {}
 
-    /** @param open the servers that only log, or take plaintext */
+    /**
+     * What all servers know.
+     *
+     * @param open the servers that only log, or take plaintext
+     * @param formerPlaintext by address, the milliseconds since it was last served without TLS
+     */
     private record Look(
             List<String> open,
             List<String> problems,
             List<Refusable> refusable,
             List<String> plaintext,
+            Map<String, Long> formerPlaintext,
             boolean canClose)
             implements BoundBody {}
 
@@ -96,6 +103,7 @@ public final class CloseCheck {
         List<String> problems = new ArrayList<>();
         Map<String, Refusable> latest = new TreeMap<>();
         Set<String> plaintext = new TreeSet<>();
+        Map<String, Long> former = new TreeMap<>();
         for (Asked<Server> asked :
                 call.fanout()
                         .each(
@@ -115,14 +123,10 @@ public final class CloseCheck {
             if (server.state.mode() != AccessMode.ENFORCING || !server.state.enforcesTls()) {
                 open.add(asked.server());
             }
-            if (server.state.mode() == AccessMode.LOG_ONLY
-                    && server.clients.notedMillis() < quietMillis) {
-                problems.add(
-                        asked.server()
-                                + " knows only the clients of the last "
-                                + server.clients.notedMillis() / 1000
-                                + " s");
-            }
+            blindness(server, quietMillis).ifPresent(it -> problems.add(asked.server() + it));
+            server.clients
+                    .formerPlaintext()
+                    .forEach((peer, age) -> former.merge(peer, age, Math::min));
             plaintext.addAll(server.clients.plaintext());
             server.clients
                     .refusable()
@@ -136,13 +140,42 @@ public final class CloseCheck {
                                                             ? one
                                                             : other));
         }
-        boolean isQuiet = latest.values().stream().allMatch(it -> it.ageMillis() > quietMillis);
+        former.keySet().removeAll(plaintext);
+        boolean isQuiet =
+                latest.values().stream().allMatch(it -> it.ageMillis() > quietMillis)
+                        && former.values().stream().allMatch(it -> it > quietMillis);
         return new Look(
                 open,
                 problems,
                 List.copyOf(latest.values()),
                 List.copyOf(plaintext),
+                former,
                 problems.isEmpty() && plaintext.isEmpty() && isQuiet);
+    }
+
+    /** Why a server that is still open may have served a client within the quiet time without knowing it. */
+    private static Optional<String> blindness(Server server, long quietMillis) {
+        if (server.state.mode() == AccessMode.OFF) {
+            return Optional.of(
+                    " has no access control, so it notes no client; switch that on with accessLogOnly=true");
+        }
+        long seenMillis =
+                server.state.mode() == AccessMode.LOG_ONLY
+                        ? server.clients.notedMillis()
+                        : Long.MAX_VALUE;
+        if (!server.state.enforcesTls()) {
+            if (server.clients.plaintextMillis() == 0) {
+                return Optional.of(
+                        " has a release that forgets plaintext clients when they leave; upgrade it");
+            }
+            seenMillis = Math.min(seenMillis, server.clients.plaintextMillis());
+        }
+        return seenMillis < quietMillis
+                ? Optional.of(
+                        " knows only the clients of the last "
+                                + seenMillis / 1000
+                                + " s; wait, or lower --quiet")
+                : Optional.empty();
     }
 
     /** A stranger may have changed only one replica set, so each is asked. */
@@ -195,7 +228,9 @@ public final class CloseCheck {
 
     private static void printClients(Look look, PrintStream out) {
         look.problems.forEach(it -> out.println("Not checked: " + it + "."));
-        if (!look.refusable.isEmpty() || !look.plaintext.isEmpty()) {
+        if (!look.refusable.isEmpty()
+                || !look.plaintext.isEmpty()
+                || !look.formerPlaintext.isEmpty()) {
             out.println("Closed nodes would have refused these clients:");
         }
         look.refusable.forEach(
@@ -210,6 +245,9 @@ public final class CloseCheck {
                                                 it.ageMillis() / 1000,
                                                 it.reason())));
         look.plaintext.forEach(it -> out.println("  " + it + " is connected without TLS"));
+        look.formerPlaintext.forEach(
+                (peer, age) ->
+                        out.println("  " + peer + ", " + age / 1000 + " s ago: without TLS"));
         if (look.open.isEmpty() && look.problems.isEmpty()) {
             out.println("The nodes are closed.");
         } else if (look.canClose) {
