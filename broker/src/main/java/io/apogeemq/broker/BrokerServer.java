@@ -8,6 +8,7 @@ import io.apogeemq.broker.config.PeerSettings;
 import io.apogeemq.broker.config.ReplicationKeys;
 import io.apogeemq.broker.failover.NodeSeat;
 import io.apogeemq.broker.metrics.BrokerMetrics;
+import io.apogeemq.broker.offset.PopTakeover;
 import io.apogeemq.broker.registration.NamesrvLookup;
 import io.apogeemq.broker.replication.MemberStore;
 import io.apogeemq.broker.state.StateFeature;
@@ -106,7 +107,7 @@ public final class BrokerServer implements AutoCloseable {
                         () -> roles.term().map(BrokerTerm::metrics));
         boolean done = false;
         try {
-            open();
+            open(files);
             done = true;
         } catch (IOException e) {
             throw new StoreException(
@@ -144,12 +145,16 @@ public final class BrokerServer implements AutoCloseable {
         store.get().failingTasks().ended("lookup", cause);
     }
 
-    private void open() throws IOException {
+    private void open(StoreFiles files) throws IOException {
         long begin = machine.clock().nanoTime();
         if (freePorts == null) { // or no member knows the port
             store.lender().open(config.bindAddress(), config.values());
         }
+        var layout = new StoreLayout(config.store().rootDir(), config.store().commitLogDir());
+        ForeignFormats.noteTakeover(files, layout);
         roles.openStore();
+        PopTakeover.runIfMarked(
+                store.get(), ForeignFormats.takeoverMarker(layout), config.configDir());
         metrics.recoveredIn(Duration.ofNanos(machine.clock().nanoTime() - begin));
         roles.takeConfiguredRole();
     }

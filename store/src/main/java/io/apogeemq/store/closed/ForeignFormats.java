@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses a store in which RocketMQ keeps data in a format that we don't read. It writes nothing.
+ * Refuses a store in which RocketMQ keeps data in a format that we don't read. A refusal writes nothing.
  * Folders alone prove nothing: RocketMQ creates empty ones, and leaves old ones behind.
  *
  * <p>Source: stores that RocketMQ 5.5.1 wrote with each setting. Threads: confined to its creator.
@@ -156,6 +156,18 @@ public final class ForeignFormats {
                             + " the topics there, and let the consumers empty the old broker. Only if"
                             + " that data is no longer needed, move the named files out of the store"
                             + " and remove the named settings");
+        }
+    }
+
+    /** A file that exists until a broker of ours has taken over the pops that RocketMQ has left in the log. */
+    public static Path takeoverMarker(StoreLayout layout) {
+        return layout.rootDir().resolve("isTakingOver");
+    }
+
+    /** Writes that file if RocketMQ wrote the store last. Call before anything makes the store ours. */
+    public static void noteTakeover(StoreFiles files, StoreLayout layout) throws IOException {
+        if (files.exists(layout.checkpointFile()) && !new ForeignFormats(files, layout).isOurs()) {
+            files.createMarker(takeoverMarker(layout));
         }
     }
 

@@ -99,6 +99,7 @@ public final class Adoption {
                 out.println("the store can be adopted; nothing was changed");
                 return;
             }
+            ForeignFormats.noteTakeover(files, layout);
             files.writeForced(marker, tables.isPresent() ? WITH_TABLES : new byte[0]);
             files.forceDirectory(layout.rootDir());
             if (tables.isPresent()) {

@@ -2,11 +2,11 @@ package io.apogeemq.admin.dledger;
 
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.broker.BrokerConfig;
-import io.apogeemq.broker.state.JsonTable;
+import io.apogeemq.broker.offset.OpenPops;
+import io.apogeemq.broker.offset.PopTakeover;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Loops;
 import io.apogeemq.common.error.MqException;
-import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.checkpoint.QueueRegistry;
@@ -25,9 +25,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
 /**
  * Makes a new store of a stopped DLedger member. A run that follows an interrupted one keeps the
@@ -125,7 +122,7 @@ public final class StoreImport {
                 offsets::of);
 
         DeletedRecords deleted = new DeletedRecords(source, queues);
-        ConsumerOffsetTable committed = consumerOffsets(config.configDir());
+        ConsumerOffsetTable committed = PopTakeover.leftOffsets(files, config.configDir());
         OpenPops pops = new OpenPops(committed);
         ImportedQueues imported = new ImportedQueues(queues, deleted, committed);
         long records =
@@ -136,7 +133,7 @@ public final class StoreImport {
                             pops.visit(record, converted);
                         },
                         new Progress(out, "compared", log.endOffset() - log.startOffset()));
-        offsetsFile(config.configDir(), "consumerOffset.json")
+        PopTakeover.offsetsFile(files, config.configDir())
                 .write(imported.movedBack(pops.movedBack(), out::println));
         new QueueRegistry(files, layout.queuesFile())
                 .write(new QueueRegistry.Content(0, "", List.of(), deleted.topics()));
@@ -184,21 +181,6 @@ public final class StoreImport {
                     configDir.resolve(file.getFileName()), source.files().read(file).orElseThrow());
         }
         files.forceDirectory(configDir);
-    }
-
-    /** With light queues RocketMQ has them in another file. Like the broker, we take the newer one. */
-    private ConsumerOffsetTable consumerOffsets(Path configDir) {
-        Optional<ConsumerOffsetTable> usual = offsetsFile(configDir, "consumerOffset.json").load();
-        long written = usual.map(it -> it.dataVersion().timestamp()).orElse(-1L);
-        return offsetsFile(configDir, "lmqConsumerOffset.json")
-                .loadIfReadable()
-                .filter(it -> it.dataVersion().timestamp() > written)
-                .or(() -> usual)
-                .orElse(new ConsumerOffsetTable(DataVersion.NONE, Map.of(), Set.of()));
-    }
-
-    private JsonTable<ConsumerOffsetTable> offsetsFile(Path configDir, String name) {
-        return new JsonTable<>(files, configDir.resolve(name), ConsumerOffsetTable::read);
     }
 
     /** Opens the store as a broker does, which builds the queues and the index from the log. */

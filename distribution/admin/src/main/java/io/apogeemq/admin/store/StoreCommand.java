@@ -76,6 +76,9 @@ record StoreCommand(
                 ForeignFormats.refuse(files, layout, List.of());
             }
             try (StoreCall call = new StoreCall(arguments, files, layout, out, err)) {
+                if (changesFiles && !arguments.has("dry-run")) {
+                    ForeignFormats.noteTakeover(files, layout);
+                }
                 return action.run(call);
             }
         };

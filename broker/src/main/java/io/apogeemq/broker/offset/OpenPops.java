@@ -1,4 +1,4 @@
-package io.apogeemq.admin.dledger;
+package io.apogeemq.broker.offset;
 
 import io.apogeemq.common.message.MessageExt;
 import io.apogeemq.common.message.PropertyKeys;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Memory: the pops that were open at one time. Threads: confined to one.
  */
-final class OpenPops implements LogConversion.Visitor {
+public final class OpenPops implements LogConversion.Visitor {
     private static final Logger log = LoggerFactory.getLogger(OpenPops.class);
     private static final String REVIVE_GROUP = "CID_RMQ_SYS_REVIVE_GROUP";
     private static final byte[] REAL_TOPIC =
@@ -52,25 +52,35 @@ final class OpenPops implements LogConversion.Visitor {
     private long logBeginMillis = Long.MAX_VALUE;
 
     /** @param offsets as RocketMQ left them */
-    OpenPops(ConsumerOffsetTable offsets) {
+    public OpenPops(ConsumerOffsetTable offsets) {
         this.offsets = offsets;
     }
 
     @Override
     public void visit(RecordScanner source, ByteBuffer converted) {
-        logBeginMillis = Math.min(logBeginMillis, source.storeTimestamp());
+        noteStored(source.storeTimestamp());
         String topic = names.of(source.topicArray(), source.topicBytes());
         boolean isWaiting = topic.equals(TopicName.TIMER_WHEEL);
         if ((isWaiting ? source.property(REAL_TOPIC) : topic)
                 .startsWith(TopicName.REVIVE_LOG_PREFIX)) {
-            try {
-                apply(RecordDecoder.decode(converted.duplicate()), isWaiting);
-            } catch (RuntimeException e) { // any client can write there
-                log.warn(
-                        "not a record of a pop, ignored physicalOffset={} problem={}",
-                        source.physicalOffset(),
-                        e.getMessage());
-            }
+            add(converted, source.physicalOffset(), isWaiting);
+        }
+    }
+
+    /** The log has a record of this time. */
+    void noteStored(long millis) {
+        logBeginMillis = Math.min(logBeginMillis, millis);
+    }
+
+    /** Takes the records in the order of the log, or those of the timer topic first. */
+    void add(ByteBuffer record, long physicalOffset, boolean isWaiting) {
+        try {
+            apply(RecordDecoder.decode(record.duplicate()), isWaiting);
+        } catch (RuntimeException e) { // any client can write there
+            log.warn(
+                    "not a record of a pop, ignored physicalOffset={} problem={}",
+                    physicalOffset,
+                    e.getMessage());
         }
     }
 
@@ -133,7 +143,7 @@ final class OpenPops implements LogConversion.Visitor {
     }
 
     /** The offsets, each moved back to the first message of its queue that is not acknowledged. */
-    ConsumerOffsetTable movedBack() {
+    public ConsumerOffsetTable movedBack() {
         Map<String, SortedMap<Integer, Long>> rows = new TreeMap<>();
         offsets.offsetTable().forEach((key, row) -> rows.put(key, new TreeMap<>(row)));
         open.forEach(
@@ -144,7 +154,7 @@ final class OpenPops implements LogConversion.Visitor {
     }
 
     /** By how many messages {@link #movedBack} moves each "topic@group" that it changes. */
-    SortedMap<String, Long> distances() {
+    public SortedMap<String, Long> distances() {
         SortedMap<String, Long> moved = new TreeMap<>();
         Map<String, SortedMap<Integer, Long>> now = movedBack().offsetTable();
         offsets.offsetTable()
