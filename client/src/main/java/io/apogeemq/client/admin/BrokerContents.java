@@ -1,6 +1,7 @@
 package io.apogeemq.client.admin;
 
 import io.apogeemq.client.error.BrokerRefusedException;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
@@ -18,6 +19,7 @@ import io.apogeemq.remoting.protocol.namesrv.TopicList;
 import io.apogeemq.remoting.protocol.offset.ConsumerOffsetTable;
 import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.offset.GetMaxOffsetRequestHeader;
+import io.apogeemq.remoting.protocol.offset.QueueHeader;
 import io.apogeemq.remoting.protocol.offset.UpdateConsumerOffsetRequestHeader;
 import io.apogeemq.remoting.protocol.query.ViewMessageRequestHeader;
 import io.apogeemq.remoting.protocol.timer.TimerCheckpoint;
@@ -190,6 +192,37 @@ public final class BrokerContents {
     /** How far timers are delivered. */
     public TimerCheckpoint timerProgress() {
         return TimerCheckpoint.read(table("timer progress", RequestCode.GET_TIMER_CHECK_POINT));
+    }
+
+    /** How many timers for a topic Apache's broker counts. Ours counts none here. */
+    public long timersOf(String topic) {
+        return WireJson.object(table("counts of timers", RequestCode.GET_TIMER_METRICS))
+                .objectOrEmpty("timingCount")
+                .objectOrEmpty(topic)
+                .longOr("count", 0);
+    }
+
+    /** How many light queues and lite topics it has. Only Apache's 5.5 tells that. */
+    public long lightQueueCount() {
+        return WireJson.object(table("light queues", RequestCode.GET_BROKER_LITE_INFO))
+                .requireLong("currentLmqNum");
+    }
+
+    /** The next messages of a queue, also of an internal topic. */
+    public PulledMessages pull(String topic, int queueId, long queueOffset) {
+        var queue = new MessageQueue(topic, address, queueId);
+        return new TopicReader(calls, queue, GroupName.TOOLS_CONSUMER, address)
+                .pull(queue, queueOffset, TopicReader.PULL_BATCH);
+    }
+
+    /** Queue offset of the oldest message. */
+    public long minOffset(String topic, int queueId) {
+        return ask(
+                        "start of a queue of '" + topic + "'",
+                        RequestCode.GET_MIN_OFFSET,
+                        new QueueHeader(topic, queueId))
+                .fields()
+                .requireLong("offset");
     }
 
     /** The offsets of the queues of a topic. */

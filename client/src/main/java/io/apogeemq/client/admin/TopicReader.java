@@ -40,7 +40,7 @@ import java.util.function.Predicate;
  * <p>Threads: safe for any thread; each operation waits for its response.
  */
 public final class TopicReader {
-    private static final int PULL_BATCH = 32;
+    static final int PULL_BATCH = 32;
 
     private final AdminCalls calls;
     private final String topic;
@@ -68,6 +68,15 @@ public final class TopicReader {
         }
         readable.sort(null);
         this.queues = List.copyOf(readable);
+    }
+
+    /** For one queue of one broker, which needs no route. */
+    TopicReader(AdminCalls calls, MessageQueue queue, String group, String address) {
+        this.calls = calls;
+        this.topic = queue.topic();
+        this.group = group;
+        this.queues = List.of(queue);
+        addressByBroker.put(queue.brokerName(), address);
     }
 
     /** The readable queues, sorted. */

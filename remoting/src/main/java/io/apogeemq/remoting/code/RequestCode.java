@@ -150,6 +150,9 @@ public final class RequestCode {
     /** Broker to client; page lite-topics. */
     public static final int NOTIFY_UNSUBSCRIBE_LITE = 200073;
 
+    /** Tool to Apache's broker; page lite-topics. */
+    public static final int GET_BROKER_LITE_INFO = 200074;
+
     /** Client to broker; page requests-core. */
     public static final int BATCH_ACK_MESSAGE = 200151;
 
@@ -1048,7 +1051,7 @@ public final class RequestCode {
         int full = (POP_MESSAGE & ~0xFFFF) | int16Code;
         boolean isPop =
                 full <= POP_ROLLBACK
-                        || (full >= POP_LITE_MESSAGE && full <= NOTIFY_UNSUBSCRIBE_LITE)
+                        || (full >= POP_LITE_MESSAGE && full <= GET_BROKER_LITE_INFO)
                         || full == BATCH_ACK_MESSAGE;
         return isPop ? full : int16Code;
     }

@@ -25,4 +25,10 @@ public final class SystemTopics {
                 || TopicName.isSystem(topic)
                 || namedAfterBrokers.contains(topic);
     }
+
+    /** Whether one of those is an ordinary topic apart from its name, so that an application may keep messages there. */
+    public boolean mayBeUsedByApplications(String topic) {
+        return topic.equals(TopicName.BENCHMARK)
+                || (namedAfterBrokers.contains(topic) && !topic.endsWith(TopicName.REPLY_SUFFIX));
+    }
 }

@@ -3,6 +3,7 @@ package io.apogeemq.admin.growth;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.doctor.ClusterSurvey;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
@@ -12,21 +13,51 @@ import io.apogeemq.node.ClusterPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.commons.cli.Option;
 
 /**
  * Nodes, and Apache's brokers that register with them. Only those that the context names are asked anything.
  *
  * @param nodeSets the names of the nodes' replica sets, sorted
  * @param brokers all that are registered
- * @param oldMasters those of them that the context names
+ * @param oldBrokers those of them that the context names, masters and slaves
  * @param problems why some broker can't take part, each with its remedy
  */
 public record MixedCluster(
         List<String> nodeSets,
         List<BrokerNode> brokers,
-        List<BrokerNode> oldMasters,
+        List<BrokerNode> oldBrokers,
         List<String> problems) {
+
+    /** The option that names the old replica sets whose master is lost. */
+    public static final String IGNORE_MASTER = "ignoreMaster";
+
+    /** The setting with the time before which one of Apache's brokers refuses all sends. */
+    public static final String SENDS_FROM = "startAcceptSendRequestTimeStamp";
+
+    public static final String YEAR_3000 = "32503680000000";
+
+    public static Option ignoreMasterOption() {
+        return OptionTexts.repeatable(
+                OptionTexts.value(
+                        IGNORE_MASTER,
+                        "go on without the lost masters of these old broker names, separated by commas"));
+    }
+
+    /** The values of a repeatable option. */
+    public static List<String> names(Invocation call, String option) {
+        return ClusterPlan.split(String.join(",", call.arguments().all(option)));
+    }
+
+    /** Apache's broker takes sends for a read-only topic, and even with a read-only brokerPermission. */
+    public static boolean refusesSends(Map<String, String> settings, long nowMillis) {
+        return Long.parseLong(settings.getOrDefault(SENDS_FROM, "0").strip()) > nowMillis;
+    }
 
     /** @throws CommandFailed if the NameServers are not those of nodes */
     public static MixedCluster of(Invocation call) {
@@ -52,30 +83,26 @@ public record MixedCluster(
                                 admin.nameServers().addresses(),
                                 it -> Asked.of(it, () -> inspections.brokersAt(it)));
         List<String> problems = new ArrayList<>();
-        for (String address : named) {
-            registries.stream()
-                    .filter(
-                            it ->
-                                    it.answer()
-                                            .filter(
-                                                    all ->
-                                                            all.stream()
-                                                                    .noneMatch(
-                                                                            one ->
-                                                                                    one.address()
-                                                                                            .equals(
-                                                                                                    address)))
-                                            .isPresent())
-                    .findFirst()
-                    .ifPresent(
-                            lacking ->
-                                    problems.add(
-                                            whyMissing(admin, address, lacking.server(), sets)));
-        }
         List<BrokerNode> others =
-                brokers.stream()
-                        .filter(it -> it.isMaster() && !sets.contains(it.brokerName()))
-                        .toList();
+                brokers.stream().filter(it -> !sets.contains(it.brokerName())).toList();
+        for (String address : named) {
+            Predicate<List<BrokerNode>> lacks =
+                    all -> all.stream().noneMatch(it -> it.address().equals(address));
+            registries.stream()
+                    .filter(it -> it.answer().filter(lacks).isPresent())
+                    .map(Asked::server)
+                    .findFirst()
+                    .or(() -> Optional.of(call.nameServers()).filter(any -> lacks.test(others)))
+                    .ifPresent(it -> problems.add(whyMissing(admin, address, it, sets)));
+        }
+        Set<String> masterless = new TreeSet<>();
+        others.forEach(it -> masterless.add(it.brokerName()));
+        others.stream()
+                .filter(BrokerNode::isMaster)
+                .forEach(it -> masterless.remove(it.brokerName()));
+        names(call, IGNORE_MASTER).forEach(masterless::remove);
+        masterless.forEach(
+                it -> problems.add(lacksMaster(it, "broker '" + it + "' has no master")));
         for (BrokerNode other : others) {
             if (brokers.stream()
                     .anyMatch(
@@ -96,7 +123,13 @@ public record MixedCluster(
                 sets,
                 brokers,
                 others.stream().filter(it -> named.contains(it.address())).toList(),
-                problems);
+                problems.stream().distinct().toList());
+    }
+
+    /** A problem with its remedy. */
+    public static String lacksMaster(String brokerName, String evidence) {
+        return "%s; start its master, or wait for the election. If the master is lost, --%s %s gives up what only the master had"
+                .formatted(evidence, IGNORE_MASTER, brokerName);
     }
 
     private static String whyMissing(
@@ -105,7 +138,7 @@ public record MixedCluster(
                 Asked.of(address, () -> admin.cluster().brokerConfig(address));
         String name = settings.answer().map(it -> it.get("brokerName")).orElse(null);
         if (name == null) {
-            return "the old broker %s can't be asked (%s); start it, or remove it from %s in the context if it is gone for good"
+            return "the old broker %s can't be asked (%s); start it. If it is gone for good, remove it from %s in the context, which gives up what only that broker had"
                     .formatted(address, settings.problem(), Context.OLD_BROKERS);
         }
         if (sets.contains(name)) {

@@ -1,6 +1,7 @@
 package io.apogeemq.admin.growth;
 
 import io.apogeemq.client.admin.BrokerContents;
+import io.apogeemq.common.group.GroupName;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.protocol.topic.TopicOffset;
@@ -12,6 +13,9 @@ import java.util.function.Function;
 
 /** The offsets of a topic's queues on any kind of broker. */
 public final class QueueRanges {
+    /** No request tells how many queues a topic once had. The search for them ends after so many empty ones. */
+    private static final int EMPTY_IN_A_ROW = 32;
+
     private QueueRanges() {}
 
     /** Apache's brokers list only the queues for writing, though a topic that has shrunk has more to read. */
@@ -21,10 +25,43 @@ public final class QueueRanges {
                 new TreeMap<>(broker.queues(topic.topicName()));
         for (int id = 0; id < topic.readQueueNums(); id++) {
             ranges.computeIfAbsent(
-                    new MessageQueue(topic.topicName(), brokerName, id),
-                    it -> new TopicOffset(0, broker.nextOffset(it.topic(), it.queueId()), 0));
+                    new MessageQueue(topic.topicName(), brokerName, id), it -> range(broker, it));
         }
         return ranges;
+    }
+
+    /**
+     * The queues that have messages, also those that the topic has lost by shrinking.
+     *
+     * @param queues as many as it is known to have had
+     * @param listed those that need not be asked for
+     */
+    public static SortedMap<MessageQueue, TopicOffset> stored(
+            BrokerContents broker,
+            String brokerName,
+            String topic,
+            int queues,
+            Map<MessageQueue, TopicOffset> listed) {
+        int beyond = GroupName.ofRetryOrDeadLetterTopic(topic).isPresent() ? 1 : EMPTY_IN_A_ROW;
+        SortedMap<MessageQueue, TopicOffset> ranges = new TreeMap<>();
+        for (int id = 0, end = Math.max(queues, listed.size()) + beyond; id < end; id++) {
+            var queue = new MessageQueue(topic, brokerName, id);
+            TopicOffset range =
+                    listed.containsKey(queue) ? listed.get(queue) : range(broker, queue);
+            if (range.maxOffset() > 0) {
+                end = Math.max(end, id + 1 + beyond);
+            }
+            if (range.maxOffset() > range.minOffset()) {
+                ranges.put(queue, range);
+            }
+        }
+        return ranges;
+    }
+
+    private static TopicOffset range(BrokerContents broker, MessageQueue queue) {
+        long end = broker.nextOffset(queue.topic(), queue.queueId());
+        return new TopicOffset(
+                end == 0 ? 0 : broker.minOffset(queue.topic(), queue.queueId()), end, 0);
     }
 
     /** The messages from a group's offsets to the ends. Without an offset, a whole queue counts. */

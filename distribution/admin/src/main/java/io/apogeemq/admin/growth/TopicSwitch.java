@@ -50,7 +50,7 @@ public final class TopicSwitch {
     public static Command command() {
         return Command.named(NAME, Subject.CLUSTER)
                 .changesWhatItNames()
-                .destructiveWith("ignoreGroup", "force")
+                .destructiveWith("ignoreGroup", MixedCluster.IGNORE_MASTER, "force")
                 .purpose(
                         "send a topic's new messages to the nodes, while its groups finish Apache's brokers")
                 .required("t", "topic", "name of the topic")
@@ -62,6 +62,7 @@ public final class TopicSwitch {
                 .repeatable(
                         "ignoreGroup",
                         "neither check nor wait for these groups, separated by commas")
+                .with(MixedCluster.ignoreMasterOption())
                 .with(PlanOptions.routeWaitOption())
                 .with(PlanOptions.modes("leave the topic at the source, unless the target is open"))
                 .flag(
@@ -96,7 +97,12 @@ public final class TopicSwitch {
             throw new CommandFailed(String.join(". ", cluster.problems()));
         }
         requireSwitchable();
-        Side old = holding(cluster.oldMasters().stream().map(BrokerNode::brokerName).toList());
+        Side old =
+                holding(
+                        cluster.oldBrokers().stream()
+                                .filter(BrokerNode::isMaster)
+                                .map(BrokerNode::brokerName)
+                                .toList());
         Side nodes = holding(cluster.nodeSets());
         Side source = isBack ? nodes : old;
         Side target = isBack ? old : nodes;
@@ -120,7 +126,9 @@ public final class TopicSwitch {
                         || writable.stream()
                                 .anyMatch(it -> it.order() || it.type() == TopicType.FIFO)
                         || new SwitchingGroups(session, source, target).hasOrderly();
-        if (!isBack) {
+        if (isBack) {
+            old.names().forEach(this::requireTakingSends);
+        } else {
             requireGuardedNodes();
             requireSameLimits(old);
         }
@@ -168,6 +176,16 @@ public final class TopicSwitch {
                     "topic '"
                             + topic
                             + "' has an orderTopicConf or is static, so its producers would not follow");
+        }
+    }
+
+    /** {@code switchCheck} asks the operator to turn them off. */
+    private void requireTakingSends(String broker) {
+        Map<String, String> settings = brokers.ask(broker, brokers.admin().cluster()::brokerConfig);
+        if (MixedCluster.refusesSends(settings, session.clock().millis())) {
+            throw new CommandFailed(
+                    "broker '%s' refuses all sends; first run for each of its members: mqadmin updateBrokerConfig -b ADDRESS -k %s -v 0"
+                            .formatted(broker, MixedCluster.SENDS_FROM));
         }
     }
 

@@ -35,6 +35,10 @@ public final class Migrate {
                         "seconds to wait for each check, and for you; default: "
                                 + DEFAULT_TIMEOUT_SECONDS)
                 .value("accept", "settings that may differ between the brokers, key,key")
+                .flag(
+                        null,
+                        "discardPops",
+                        "give up what was popped from Apache's broker and not acknowledged")
                 .with(
                         OptionTexts.atMostOneOf(
                                 OptionTexts.flag(null, "dryRun", "only compare the brokers"),
@@ -69,6 +73,7 @@ public final class Migrate {
                         to,
                         arguments.text("role").map(Migrate::role),
                         new SettingsCheck(arguments.text("accept").orElse("")),
+                        arguments.has("discardPops"),
                         progress);
         if (!arguments.has("abort") && !arguments.has("logEnd")) {
             AccessGap.between(call.admin(), from.address(), to.address()).ifPresent(progress::warn);
@@ -97,7 +102,7 @@ public final class Migrate {
 
     private static void changeControllers(Invocation call, Progress progress) {
         Arguments arguments = call.arguments();
-        for (String option : List.of("role", "accept", "abort", "logEnd")) {
+        for (String option : List.of("role", "accept", "discardPops", "abort", "logEnd")) {
             if (arguments.has(option)) {
                 throw new UsageProblem("--" + option + " can't be combined with --brokerName");
             }

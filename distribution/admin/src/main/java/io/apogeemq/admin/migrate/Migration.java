@@ -1,5 +1,7 @@
 package io.apogeemq.admin.migrate;
 
+import static io.apogeemq.admin.growth.MixedCluster.SENDS_FROM;
+import static io.apogeemq.admin.growth.MixedCluster.YEAR_3000;
 import static io.apogeemq.admin.migrate.Progress.unless;
 
 import io.apogeemq.admin.CommandFailed;
@@ -26,8 +28,6 @@ import java.util.Optional;
  */
 final class Migration {
     private static final String ROLE = "brokerRole";
-    private static final String SENDS_FROM = "startAcceptSendRequestTimeStamp";
-    private static final String YEAR_3000 = "32503680000000";
     private static final Map<String, String> APACHE_TIMERS_STOPPED =
             Map.of("timerStopEnqueue", "true", "timerEnableRetryUntilSuccess", "true");
     private static final Map<String, String> APACHE_RUNNING =
@@ -47,6 +47,7 @@ final class Migration {
     private final Member to;
     private final Optional<BrokerRole> givenRole;
     private final SettingsCheck settings;
+    private final boolean discardsPops;
     private final Progress progress;
     private final Comparison comparison;
 
@@ -56,11 +57,13 @@ final class Migration {
             Member to,
             Optional<BrokerRole> givenRole,
             SettingsCheck settings,
+            boolean discardsPops,
             Progress progress) {
         this.from = from;
         this.to = to;
         this.givenRole = givenRole;
         this.settings = settings;
+        this.discardsPops = discardsPops;
         this.progress = progress;
         this.comparison = new Comparison(from, to, progress);
     }
@@ -139,12 +142,10 @@ final class Migration {
                 zone.isEmpty() || to.isApache() || zone.equalsIgnoreCase(slave.get("zoneName")),
                 "start " + to + " with the master's zoneName=" + zone);
         settings.run(master, slave, progress);
+        requireSettledPops();
         if (from.isApache() && !to.isApache() && from.hasPopped()) {
             progress.warn(
-                    "groups have popped from "
-                            + from
-                            + ", and messages that they have not acknowledged would not come again:"
-                            + " stop them, and wait until their invisible times are over. Afterwards repeat their setConsumeMode");
+                    "groups have popped from " + from + "; repeat their setConsumeMode afterwards");
         }
         requireTimersDeliverable();
         require(
@@ -165,6 +166,31 @@ final class Migration {
         comparison.records();
         comparison.tables();
         comparison.queueEnds();
+    }
+
+    /** Apache's offset of a group lies behind the messages that the group has popped and not acknowledged. */
+    private void requireSettledPops() {
+        if (discardsPops || !from.isApache() || to.isApache()) {
+            return;
+        }
+        Map<String, String> master = from.settings();
+        var broker =
+                OldBroker.of(
+                        new BrokerNode(
+                                master.get("brokerClusterName"),
+                                master.get("brokerName"),
+                                0,
+                                from.address()),
+                        from);
+        boolean isUnknown = broker.isOn("popConsumerKVServiceEnable");
+        require(
+                !isUnknown && new WaitingMessages(broker).pops() == 0,
+                from
+                        + (isUnknown
+                                ? " keeps its pops in RocksDB, where they can't be counted"
+                                : " has pops that are not settled")
+                        + ", and their messages would not come again. Stop the groups that pop, and wait until their"
+                        + " invisible times are over. --discardPops gives up those that are left");
     }
 
     private void requireTimersDeliverable() {
@@ -203,6 +229,7 @@ final class Migration {
             comparison.tables();
             comparison.queueEnds();
             comparison.deliveries(true);
+            requireSettledPops(); // again, since a group may have started meanwhile
             require(from.logEnd() == end, "the log of " + from + " still grows");
             return end;
         } catch (CommandFailed | ClientException e) {

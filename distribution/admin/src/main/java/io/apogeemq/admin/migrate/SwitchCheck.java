@@ -3,17 +3,25 @@ package io.apogeemq.admin.migrate;
 import io.apogeemq.admin.Command;
 import io.apogeemq.admin.Context;
 import io.apogeemq.admin.Invocation;
+import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.admin.Subject;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.admin.census.SystemTopics;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.admin.growth.MixedCluster;
+import io.apogeemq.admin.migrate.Leftovers.Kind;
 import io.apogeemq.admin.migrate.Leftovers.Leftover;
-import io.apogeemq.node.ClusterPlan;
+import io.apogeemq.common.topic.LightQueueName;
 import io.apogeemq.remoting.json.BoundBody;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.commons.cli.Options;
 
 /** The command {@code switchCheck}: what keeps each of Apache's brokers alive beside the nodes. It only reads. */
 public final class SwitchCheck {
@@ -28,17 +36,21 @@ public final class SwitchCheck {
     private SwitchCheck() {}
 
     public static Command command() {
+        var options = new Options();
+        for (Kind kind : Kind.values()) {
+            options.addOption(OptionTexts.flag(null, kind.flag, kind.meaning));
+        }
         return Command.named("switchCheck", Subject.CLUSTER)
                 .readsOnly()
                 .purpose("say what still keeps each of Apache's brokers alive beside the nodes")
                 .repeatable(
                         "ignoreGroup",
                         "don't count the messages of these groups, separated by commas")
-                .flag(null, "ignoreDeadLetters", "don't count dead letters")
-                .flag(
-                        null,
-                        "ignoreRocksDb",
-                        "take the pops, timers and transactions in RocksDB as ended")
+                .repeatable(
+                        "ignoreTopic",
+                        "don't count the messages of these topics, separated by commas")
+                .with(MixedCluster.ignoreMasterOption())
+                .with(options)
                 .flag(
                         null,
                         "registered",
@@ -78,41 +90,125 @@ public final class SwitchCheck {
     private static Look look(Invocation call) {
         MixedCluster cluster = MixedCluster.of(call);
         var system = new SystemTopics(cluster.brokers());
-        List<String> ignored =
-                ClusterPlan.split(String.join(",", call.arguments().all("ignoreGroup")));
         List<String> problems = new ArrayList<>(cluster.problems());
-        List<Leftover> leftovers = new ArrayList<>();
-        List<String> names = new ArrayList<>();
-        var answers =
-                call.fanout()
-                        .each(
-                                cluster.oldMasters(),
+        List<OldBroker> all =
+                answers(
+                        Asked.each(
+                                call.fanout(),
+                                cluster.oldBrokers(),
+                                it -> "broker '" + it.brokerName() + "' at " + it.address(),
                                 it ->
-                                        Asked.of(
-                                                it.brokerName(),
-                                                () -> Leftovers.of(call.admin(), it, system)));
-        for (Asked<List<Leftover>> broker : answers) {
-            broker.answer()
-                    .ifPresentOrElse(
-                            all -> {
-                                names.add(broker.server());
-                                leftovers.addAll(all);
-                            },
-                            () ->
-                                    problems.add(
-                                            "broker '"
-                                                    + broker.server()
-                                                    + "' can't be asked: "
-                                                    + broker.problem()));
+                                        OldBroker.of(
+                                                it,
+                                                new Member(call.admin().cluster(), it.address()))),
+                        problems);
+        List<OldBroker> counted = new ArrayList<>();
+        for (OldBroker broker : all) {
+            if (broker.isMaster() || hasOwnMessages(call, broker, all, problems)) {
+                counted.add(broker);
+            }
         }
-        leftovers.removeIf(
-                it ->
-                        ignored.contains(it.group())
-                                || (it.kind().equals(Leftovers.DEAD_LETTERS)
-                                        && call.arguments().has("ignoreDeadLetters"))
-                                || (it.kind().equals(Leftovers.ROCKS_DB)
-                                        && call.arguments().has("ignoreRocksDb")));
-        return new Look(names, problems, leftovers, problems.isEmpty() && leftovers.isEmpty());
+        Function<OldBroker, List<Leftover>> survey =
+                broker -> {
+                    var found = new Leftovers(broker.name());
+                    if (counted.contains(broker)) {
+                        new WaitingMessages(broker).addTo(found);
+                        new UnreadMessages(call.admin(), broker, counted, found).find(system);
+                    }
+                    findSenders(call, broker, found);
+                    return found.all();
+                };
+        List<Leftover> leftovers =
+                answers(
+                                Asked.each(
+                                        call.fanout(),
+                                        all,
+                                        it -> "broker '" + it.name() + "'",
+                                        survey),
+                                problems)
+                        .stream()
+                        .flatMap(List::stream)
+                        .filter(isIgnored(call).negate())
+                        .distinct()
+                        .toList();
+        return new Look(
+                all.stream().map(OldBroker::name).distinct().toList(),
+                problems,
+                leftovers,
+                problems.isEmpty() && leftovers.isEmpty());
+    }
+
+    private static <T> List<T> answers(List<Asked<T>> asked, List<String> problems) {
+        asked.stream()
+                .filter(it -> it.answer().isEmpty())
+                .forEach(it -> problems.add(it.server() + " can't be asked: " + it.problem()));
+        return asked.stream().flatMap(it -> it.answer().stream()).toList();
+    }
+
+    /** Whether a slave has no master, or one that has come back with less of the log. */
+    private static boolean hasOwnMessages(
+            Invocation call, OldBroker slave, List<OldBroker> all, List<String> problems) {
+        List<OldBroker> set = all.stream().filter(it -> it.name().equals(slave.name())).toList();
+        Optional<OldBroker> master = set.stream().filter(OldBroker::isMaster).findFirst();
+        String evidence = "";
+        if (master.isEmpty()) {
+            slave.takeOffsetsOf(set);
+            evidence =
+                    slave.node().isMaster() ? " is not the master that the NameServers name" : "";
+        } else if (slave.logEnd() > master.get().logEnd()
+                // The two were asked at different moments.
+                && slave.logEnd()
+                        > Asked.of(slave.name(), master.get().member()::logEnd)
+                                .answer()
+                                .orElse(0L)) {
+            evidence = " has more of the log than its master";
+        }
+        if (!evidence.isEmpty()
+                && !MixedCluster.names(call, MixedCluster.IGNORE_MASTER).contains(slave.name())) {
+            problems.add(
+                    MixedCluster.lacksMaster(
+                            slave.name(),
+                            "broker '"
+                                    + slave.name()
+                                    + "' at "
+                                    + slave.node().address()
+                                    + evidence));
+        }
+        return master.isEmpty() || !evidence.isEmpty();
+    }
+
+    /** A producer that names its queue needs no writable route, and one that sends once a night can't be seen. */
+    private static void findSenders(Invocation call, OldBroker broker, Leftovers found) {
+        String address = broker.node().address();
+        if (broker.mayBecomeMaster()
+                && !MixedCluster.refusesSends(broker.settings(), call.clock().millis())) {
+            found.add(
+                    Kind.SENDERS,
+                    1,
+                    "it still takes sends, also for read-only topics; when all topics have moved, run: mqadmin updateBrokerConfig -b %s -k %s -v %s"
+                            .formatted(address, MixedCluster.SENDS_FROM, MixedCluster.YEAR_3000));
+        } else if (broker.isMaster()) {
+            Map<String, String> status = call.admin().cluster().brokerStatus(address);
+            boolean isStill =
+                    broker.member().logEnd() == broker.logEnd()
+                            && Long.parseLong(status.getOrDefault("dispatchBehindBytes", "0")) <= 0;
+            found.add(Kind.SENDERS, isStill ? 0 : 1, "it has stored messages during the check");
+        }
+    }
+
+    private static Predicate<Leftover> isIgnored(Invocation call) {
+        List<String> groups = MixedCluster.names(call, "ignoreGroup");
+        List<String> topics = MixedCluster.names(call, "ignoreTopic");
+        List<String> flags =
+                Stream.of(Kind.values())
+                        .filter(it -> call.arguments().has(it.flag))
+                        .map(it -> "--" + it.flag)
+                        .toList();
+        return it ->
+                groups.contains(it.group())
+                        || topics.contains(it.topic())
+                        || topics.contains(LightQueueName.parentIn(it.topic()))
+                        || flags.contains(it.option());
     }
 
     private static void print(Look look, PrintStream out) {
@@ -120,11 +216,17 @@ public final class SwitchCheck {
         for (String broker : look.oldBrokers) {
             List<Leftover> own =
                     look.leftovers.stream().filter(it -> it.brokerName().equals(broker)).toList();
-            out.println(own.isEmpty() ? broker + " can be stopped." : broker + " is still needed:");
-            own.forEach(it -> out.println("  " + it.text()));
+            if (!own.isEmpty()) {
+                out.println(broker + " is still needed:");
+                own.forEach(it -> out.println("  " + it.text() + " (" + it.option() + ")"));
+            } else if (look.problems.isEmpty()) {
+                out.println(broker + " can be stopped.");
+            } else {
+                out.println(broker + " must run until everything is checked.");
+            }
         }
-        if (look.canStop) {
-            out.println("Stopped broadcasting consumers can't be seen, and are not counted.");
+        if (!look.leftovers.isEmpty()) {
+            out.println("The option in brackets gives up what its line names.");
         }
     }
 }

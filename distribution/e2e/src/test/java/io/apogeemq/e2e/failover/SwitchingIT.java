@@ -291,7 +291,12 @@ class SwitchingIT {
                 "for cluster in DefaultCluster Nodes; do mqadmin deleteSubGroup -c $cluster -r true -g "
                         + STOPPED
                         + "; done");
-        follow("drain-old");
+        run(
+                "drain-old",
+                block("drain-old")
+                        .replace(
+                                "mqadmin switchCheck",
+                                "mqadmin switchCheck --ignoreUnseenConsumers"));
 
         traffic.step("gone");
         old.forEach(OsProcess::kill);

@@ -1,0 +1,87 @@
+package io.apogeemq.admin.migrate;
+
+import io.apogeemq.broker.offset.OffsetRow;
+import io.apogeemq.client.admin.BrokerNode;
+import io.apogeemq.common.group.GroupName;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What {@code switchCheck} reads of one of Apache's brokers before it counts anything. A group that goes on meanwhile then
+ * seems further behind than it is, and never ahead.
+ *
+ * @param offsets by topic, group and queue
+ */
+record OldBroker(
+        BrokerNode node,
+        Member member,
+        Map<String, String> settings,
+        long logEnd,
+        Map<String, Map<String, SortedMap<Integer, Long>>> offsets) {
+
+    static OldBroker of(BrokerNode node, Member member) {
+        return new OldBroker(node, member, member.settings(), member.logEnd(), offsets(member));
+    }
+
+    private static Map<String, Map<String, SortedMap<Integer, Long>>> offsets(Member member) {
+        Map<String, Map<String, SortedMap<Integer, Long>>> all = new HashMap<>();
+        member.contents()
+                .consumerOffsets()
+                .forEach(
+                        (key, queues) -> {
+                            String topic = OffsetRow.topicIn(key);
+                            all.computeIfAbsent(topic, any -> new TreeMap<>())
+                                    .put(key.substring(topic.length() + 1), new TreeMap<>(queues));
+                        });
+        return all;
+    }
+
+    String name() {
+        return node.brokerName();
+    }
+
+    /** The NameServers hear late of a master that has stepped down. */
+    boolean isMaster() {
+        return node.isMaster() && !"SLAVE".equals(settings.get("brokerRole"));
+    }
+
+    boolean mayBecomeMaster() {
+        return isMaster() || isOn("enableControllerMode") || isOn("enableDLegerCommitLog");
+    }
+
+    boolean isOn(String key) {
+        return "true".equals(settings.get(key));
+    }
+
+    Map<String, SortedMap<Integer, Long>> readersOf(String topic) {
+        return offsets.getOrDefault(topic, Map.of());
+    }
+
+    /** The offset of the broker's own reader of an internal topic; -1 if it has none. */
+    long ownOffset(String topic, int queueId) {
+        return readersOf(topic).entrySet().stream()
+                .filter(it -> it.getKey().startsWith(GroupName.SYSTEM_PREFIX))
+                .mapToLong(it -> it.getValue().getOrDefault(queueId, -1L))
+                .max()
+                .orElse(-1);
+    }
+
+    /** Without a master, a group commits at the one slave that it reads. */
+    void takeOffsetsOf(List<OldBroker> slaves) {
+        for (OldBroker slave : slaves) {
+            slave.offsets.forEach(
+                    (topic, groups) ->
+                            groups.forEach((group, queues) -> raise(topic, group, queues)));
+        }
+    }
+
+    private void raise(String topic, String group, Map<Integer, Long> queues) {
+        var own =
+                offsets.computeIfAbsent(topic, any -> new TreeMap<>())
+                        .computeIfAbsent(group, any -> new TreeMap<>());
+        queues.forEach((id, offset) -> own.merge(id, offset, Math::max));
+    }
+}
