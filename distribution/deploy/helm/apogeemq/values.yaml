@@ -44,7 +44,7 @@ tls:
   # Whether servers connect to each other with TLS. false is for the first step from plaintext.
   connect: true
 
-# For clients outside the pod network: a Service POD-external for each pod. Switch access control on first.
+# For clients outside the pod network: a Service POD-external for each pod. It needs access control, as from secrets.env.
 external:
   # LoadBalancer or NodePort; empty: none.
   type: ""

@@ -40,3 +40,21 @@ The Services of three pods. Takes a dict:
     {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* Fails unless something switches on the brokers' access control. A Secret that Helm can't see is believed. */}}
+{{- define "apogeemq.requirePasswords" -}}
+{{- $switch := "(?i)^(APOGEE_)?(authorization_?Enabled|authentication_?Enabled|acl_?Enable)$" -}}
+{{- $isOn := false -}}
+{{- range $key, $value := .Values.broker.settings -}}
+{{- $isTrue := eq (toString $value | lower) "true" -}}
+{{- if and $isTrue (regexMatch $switch $key) }}{{ $isOn = true }}{{ end -}}
+{{- if and $isTrue (eq $key "accessLogOnly") }}{{ fail "with accessLogOnly, external.type would expose the brokers without passwords: remove broker.settings.accessLogOnly or external.type" }}{{ end -}}
+{{- end -}}
+{{- range .Values.broker.extraEnv }}{{ if regexMatch $switch .name }}{{ $isOn = true }}{{ end }}{{ end -}}
+{{- with (.Values.secrets).env -}}
+{{- $secret := lookup "v1" "Secret" $.Release.Namespace . -}}
+{{- if not $secret }}{{ $isOn = true }}{{ end -}}
+{{- range $key, $_ := $secret.data }}{{ if regexMatch $switch $key }}{{ $isOn = true }}{{ end }}{{ end -}}
+{{- end -}}
+{{- if not $isOn }}{{ fail "external.type would expose the brokers without passwords: set secrets.env to a Secret with APOGEE_AUTHORIZATION_ENABLED=true and the passwords, as docs/reference/charts.md shows" }}{{ end -}}
+{{- end }}

@@ -13,6 +13,8 @@
 {{- if $external }}
 {{- $address := include "apogeemq.externalAddress" (list $external (add1 $index) (printf "%s-%s" $.Release.Name .)) }}
 {{- $podSettings = append $podSettings (print "externalAddress=" $address) }}
+{{- /* They win over a Secret that leaves access control off, which Helm may be unable to read. */}}
+{{- $podSettings = concat $podSettings (list "authenticationEnabled=true" "accessLogOnly=false") }}
 {{- end }}
 {{- /* With its probes, a pod is ready when every consumer has fetched a route and sent it a heartbeat. */}}
 ---

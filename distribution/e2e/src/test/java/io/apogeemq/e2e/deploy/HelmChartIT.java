@@ -58,6 +58,8 @@ class HelmChartIT {
         "'console.enabled=true,broker.names={console}', another name",
         "external.type=Ingress, LoadBalancer or NodePort",
         "external.type=LoadBalancer, external.domain",
+        "external.type=NodePort, set secrets.env",
+        "'external.type=NodePort,secrets.env=access,broker.settings.accessLogOnly=true', accessLogOnly",
         "'external.type=NodePort,external.sourceRanges={192.0.2.0/24}', firewall",
         "'external.type=NodePort,external.firstNodePort=30911', multiple of 100"
     })
@@ -126,7 +128,8 @@ class HelmChartIT {
     })
     void eachBrokerAdvertisesTheServiceOfItsPod(String values, String host, String portField)
             throws IOException {
-        List<Node> objects = render("--set=broker.names={a,b},external." + values);
+        List<Node> objects =
+                render("--set=broker.names={a,b},secrets.env=access,external." + values);
 
         Set<String> taken = new HashSet<>();
         for (String group : List.of("a", "b")) {
@@ -138,6 +141,7 @@ class HelmChartIT {
                 String address = host.replace("POD", pod) + ":" + port;
 
                 assertTrue(pods.get(i).command().contains("externalAddress=" + address), address);
+                assertTrue(pods.get(i).command().contains("authenticationEnabled=true"));
                 assertTrue(taken.add(address), address);
                 assertEquals(pod, service.text("selector", "statefulset.kubernetes.io/pod-name"));
                 assertEquals("true", service.text("publishNotReadyAddresses"));
@@ -156,7 +160,7 @@ class HelmChartIT {
         List<Node> objects =
                 render(
                         "--set=broker.settings.mappedFileSizeCommitLog=16777216,external.type=NodePort"
-                                + ",console.enabled=true,apply.file=topics: {Orders: {queues: 2}}");
+                                + ",secrets.env=access,console.enabled=true,apply.file=topics: {Orders: {queues: 2}}");
         List<Pod> namesrvs = pods(objects, "namesrv");
         List<Pod> brokers = pods(objects, "broker-a");
         // Brokers first: the names of the others don't resolve yet.

@@ -48,7 +48,9 @@ final class Pod {
         environment.put("APOGEE_BIND_ADDRESS", ip);
         environment.put("APOGEE_METRICS_PROM_EXPORTER_HOST", ip);
         environment.put("JAVA_OPT_EXT", "-Djdk.net.hosts.file=" + publishName().getFileName());
-        process = stage.start(name, environment, command());
+        List<String> command = command();
+        command.remove("authenticationEnabled=true"); // it gets no Secret with passwords
+        process = stage.start(name, environment, command);
     }
 
     /** With the values of its variables. */
