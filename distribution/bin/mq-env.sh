@@ -132,10 +132,20 @@ replaced_classes() {
     esac
 }
 
+# make_private FOLDER: creates it if it is missing, closed to other accounts. Its group keeps its rights below a
+# setgid folder, such as a volume of Kubernetes' fsGroup.
+make_private() {
+    [ -d "$1" ] || (
+        mkdir -p "$(dirname "$1")" || exit
+        if [ -g "$(dirname "$1")" ]; then umask o-rwx; else umask go-rwx; fi
+        mkdir -p "$1"
+    ) 2>/dev/null
+}
+
 # dump_path PROGRAM [argument ...]: prints where a heap dump goes. Only the start of a server creates and tidies
 # the directory. Everything else gets a fixed name, which the JVM does not overwrite.
 dump_path() {
-    if starts_server "$@" && mkdir -p "$state_dir/logs" 2>/dev/null; then
+    if starts_server "$@" && make_private "$state_dir" && make_private "$state_dir/logs"; then
         (set +f && tidy_dumps "$state_dir/logs")
         echo "$state_dir/logs"
     else
@@ -165,6 +175,7 @@ run_sized() {
 # with noexec, prints a directory to use instead. Otherwise fails.
 other_native_dir() {
     ! can_run_in "$(given_value -Djava.io.tmpdir || echo /tmp)" || return 1
+    make_private "$(dirname "$archive_dir")" || true
     for candidate in "$archive_dir/native" ${HOME:+"$HOME/.cache/apogeemq"}; do
         if mkdir -p "$candidate" 2>/dev/null && can_run_in "$candidate"; then
             echo "$candidate"
@@ -236,7 +247,7 @@ find_class_archive() {
 make_class_archive() {
     find_class_archive
     if [ "${APOGEE_CLASS_ARCHIVE:-on}" = off ] || [ -e "$archive" ] || [ "$(available_memory)" -lt 640 ] \
-        || ! mkdir -p "$archive_dir" 2>/dev/null || [ ! -w "$archive_dir" ]; then
+        || ! { make_private "$(dirname "$archive_dir")" && mkdir -p "$archive_dir" 2>/dev/null; } || [ ! -w "$archive_dir" ]; then
         return 0
     fi
     (

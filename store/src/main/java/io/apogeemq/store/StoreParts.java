@@ -15,6 +15,7 @@ import io.apogeemq.store.dispatch.LogReplay;
 import io.apogeemq.store.file.Misplaced;
 import io.apogeemq.store.file.PageCacheId;
 import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.file.StoreFolders;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.loss.Losses;
 import io.apogeemq.store.query.AppendedRecords;
@@ -99,7 +100,7 @@ final class StoreParts {
             Repairer repairer) {
         StoreLayout layout = new StoreLayout(config.rootDir(), config.commitLogDir());
         try {
-            files.createDirectories(config.rootDir());
+            StoreFolders.close(files, layout);
             Misplaced.makeRoomForFile(files, layout.lockFile());
             Closeable lock = files.lock(layout.lockFile());
             boolean done = false;

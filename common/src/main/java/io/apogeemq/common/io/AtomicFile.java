@@ -53,7 +53,7 @@ public final class AtomicFile {
     /** Replaces the content durably; keeps the previous version as the backup. */
     public void replace(byte[] content) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
-        files.createDirectories(directory);
+        files.createPrivateDirectory(directory);
         Path temp = sibling(".tmp");
         files.writeForced(temp, content);
         syncRenames(directory);

@@ -65,6 +65,19 @@ final class DiskDurableFiles implements DurableFiles {
     }
 
     @Override
+    public void createPrivateDirectory(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            createDirectories(directory);
+            FolderMode.close(directory, true);
+        }
+    }
+
+    @Override
+    public boolean closeToOthers(Path directory) throws IOException {
+        return FolderMode.close(directory, false);
+    }
+
+    @Override
     public void forceDirectory(Path directory) throws IOException {
         if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             return; // Java can't open a directory on Windows

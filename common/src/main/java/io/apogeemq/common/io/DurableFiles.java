@@ -30,7 +30,7 @@ public interface DurableFiles {
 
     /** Durably creates an empty file, and its directory if needed. */
     default void createMarker(Path path) throws IOException {
-        createDirectories(path.getParent());
+        createPrivateDirectory(path.getParent());
         writeForced(path, new byte[0]);
         forceDirectory(path.getParent());
     }
@@ -43,6 +43,22 @@ public interface DurableFiles {
 
     /** Creates a directory and its parents durably. */
     void createDirectories(Path directory) throws IOException;
+
+    /** The same, but the directory is closed to other accounts if it is new. */
+    default void createPrivateDirectory(Path directory) throws IOException {
+        createDirectories(directory);
+    }
+
+    /** Closes an existing directory to other accounts. Returns false if it stays open, as one of another owner does. */
+    default boolean closeToOthers(Path directory) throws IOException {
+        return true;
+    }
+
+    /** Creates a directory that holds only our data, and closes it also if it exists. Returns as {@link #closeToOthers} does. */
+    default boolean claimDirectory(Path directory) throws IOException {
+        createPrivateDirectory(directory);
+        return closeToOthers(directory);
+    }
 
     /** Fsyncs a directory, which makes creations, renames and deletions in it durable. Not on Windows. */
     void forceDirectory(Path directory) throws IOException;

@@ -16,6 +16,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
+import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.common.io.StateDirectory;
 import io.apogeemq.remoting.access.AuditLog;
 import java.io.IOException;
@@ -163,7 +164,7 @@ public final class LogFiles extends ContextAwareBase implements Configurator {
 
     private static boolean canWrite(Path folder, Path file) {
         try {
-            Files.createDirectories(folder);
+            DurableFiles.onDisk().createPrivateDirectory(folder);
             return Files.isWritable(Files.exists(file) ? file : folder);
         } catch (IOException e) {
             return false;

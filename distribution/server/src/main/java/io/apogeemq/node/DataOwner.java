@@ -154,6 +154,13 @@ public final class DataOwner {
         return NodeKeys.wrong(node.given(), key, advice);
     }
 
+    /** Creates the folder of the data if it is missing, and keeps other accounts out. */
+    public void closeFolder() throws IOException {
+        StoreFiles files = StoreFiles.onDisk();
+        files.createPrivateDirectory(node.dataDir().toAbsolutePath().getParent());
+        files.claimDirectory(node.dataDir());
+    }
+
     /** Writes only after a change, so that a node starts on a full disk. */
     public void note() {
         List<String> own = fingerprints();
@@ -177,8 +184,8 @@ public final class DataOwner {
             note = note.with(KEYS.name(), String.join(",", own.subList(1, own.size())));
         }
         try {
+            closeFolder();
             if (!Files.exists(file) || !ConfigFile.read(file).text().equals(note.text())) {
-                StoreFiles.onDisk().createDirectories(node.dataDir());
                 note.write(file);
             }
         } catch (IOException e) {

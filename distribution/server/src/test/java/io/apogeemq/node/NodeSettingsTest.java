@@ -15,9 +15,12 @@ import io.apogeemq.remoting.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +49,20 @@ class NodeSettingsTest {
     private static List<String> ofBrokers(NodeSettings node, String name) {
         ConfigKey key = BrokerConfigKeys.SCHEMA.key(name).orElseThrow();
         return node.brokers().stream().map(it -> it.values().text(key)).toList();
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void aNewStateDirAndItsDataAreClosedToOtherAccounts(@TempDir Path disk) throws IOException {
+        Path stateDir = disk.resolve("state");
+
+        new DataOwner(read("stateDir=" + stateDir)).note();
+
+        for (Path made : List.of(stateDir, stateDir.resolve("data"))) {
+            assertEquals(
+                    "rwx------",
+                    PosixFilePermissions.toString(Files.getPosixFilePermissions(made)));
+        }
     }
 
     @Test

@@ -41,6 +41,10 @@ public final class FolderStore implements ObjectStore {
         check();
         Path file = pathOf(name);
         Path unfinished = pathOf(name + UNFINISHED);
+        Path inside = root.relativize(file);
+        if (inside.getNameCount() > 1) {
+            files.claimDirectory(root.resolve(inside.getName(0)));
+        }
         Files.createDirectories(file.getParent());
         try (FileChannel out = FileChannel.open(unfinished, CREATE, TRUNCATE_EXISTING, WRITE)) {
             for (byte[] part : parts) {

@@ -248,7 +248,8 @@ public final class ClosedStore {
                             + config.commitLogFileBytes()
                             + "' bytes");
         }
-        files.createDirectories(layout.commitLogDir());
+        files.createPrivateDirectory(layout.rootDir());
+        files.createPrivateDirectory(layout.commitLogDir());
         Closeable lock = lock();
         try {
             List<LogFile> log = LogFile.of(files, layout.commitLogDir());
@@ -276,7 +277,7 @@ public final class ClosedStore {
     }
 
     private Closeable lock() throws IOException {
-        files.createDirectories(layout.rootDir());
+        files.createPrivateDirectory(layout.rootDir());
         Misplaced.makeRoomForFile(files, layout.lockFile());
         return files.lock(layout.lockFile());
     }

@@ -60,6 +60,7 @@ final class TruncatedLog {
         }
         Path copy = layout.truncatedDir().resolve(tail.storeTimestamp() + "-" + tail.from());
         Path pieces = copy.resolve("commitlog");
+        files.createPrivateDirectory(layout.truncatedDir());
         files.createDirectories(pieces);
         for (LogFile segment : segments) {
             long from = Math.max(tail.from(), segment.firstOffset());

@@ -130,6 +130,16 @@ final class DiskFiles implements StoreFiles {
     }
 
     @Override
+    public void createPrivateDirectory(Path directory) throws IOException {
+        small.createPrivateDirectory(directory);
+    }
+
+    @Override
+    public boolean closeToOthers(Path directory) throws IOException {
+        return small.closeToOthers(directory);
+    }
+
+    @Override
     public void delete(Path path) throws IOException {
         small.delete(path);
     }

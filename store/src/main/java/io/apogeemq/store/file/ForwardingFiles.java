@@ -109,6 +109,16 @@ public abstract class ForwardingFiles implements StoreFiles {
     }
 
     @Override
+    public void createPrivateDirectory(Path directory) throws IOException {
+        files.createPrivateDirectory(directory);
+    }
+
+    @Override
+    public boolean closeToOthers(Path directory) throws IOException {
+        return files.closeToOthers(directory);
+    }
+
+    @Override
     public void forceDirectory(Path directory) throws IOException {
         files.forceDirectory(directory);
     }

@@ -49,7 +49,7 @@ final class IndexDirectory {
 
     /** Creates and adds the next file. */
     synchronized IndexFile add() throws IOException {
-        files.createDirectories(directory);
+        files.createPrivateDirectory(directory);
         IndexFile made = IndexFile.create(files, directory.resolve(nextName()), size);
         List<IndexFile> grown = new ArrayList<>(all);
         grown.add(made);

@@ -274,8 +274,8 @@ public final class StoreOpener {
     // ---- 1. how the store was left
 
     private Before lookBack(LossesAtStart losses) throws IOException {
-        files.createDirectories(layout.commitLogDir());
-        files.createDirectories(layout.consumeQueueDir());
+        files.createPrivateDirectory(layout.commitLogDir());
+        files.createPrivateDirectory(layout.consumeQueueDir());
         AbortMarker abortMarker = new AbortMarker(files, layout.abortFile());
         StoreCheckpoint checkpoint = StoreCheckpoint.read(files, layout.checkpointFile());
         StoreCheckpoint.Found found = checkpoint.found();

@@ -116,6 +116,7 @@ public final class StoreRepair {
 
     private void putAside(Path path) throws IOException {
         Path target = quarantine.resolve(layout.rootDir().relativize(path).toString());
+        files.createPrivateDirectory(quarantine);
         files.createDirectories(target.getParent());
         files.rename(path, target);
         files.forceDirectory(target.getParent());

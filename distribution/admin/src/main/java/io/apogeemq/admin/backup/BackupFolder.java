@@ -230,6 +230,8 @@ public final class BackupFolder {
 
     /** Creates the folder, and keeps other writers out. */
     Closeable lock() throws IOException {
+        files.createPrivateDirectory(directory.toAbsolutePath().getParent());
+        files.claimDirectory(directory);
         files.createDirectories(logDir);
         try {
             return files.lock(directory.resolve("lock"));

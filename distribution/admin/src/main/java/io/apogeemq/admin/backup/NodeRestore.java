@@ -64,6 +64,7 @@ public final class NodeRestore {
                                 new StoreLayout(set.store(), set.broker().store().commitLogDir())));
             }
             requireSpace();
+            new DataOwner(node).closeFolder();
             Map<SetBackup, StoreLayout> targets = new LinkedHashMap<>();
             for (var set : sets.entrySet()) {
                 targets.put(set.getKey(), set.getValue().begin());

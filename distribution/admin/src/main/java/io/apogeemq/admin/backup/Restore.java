@@ -14,6 +14,7 @@ import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.checkpoint.QueueRegistry;
 import io.apogeemq.store.dispatch.ArrivalListener;
 import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.file.StoreFolders;
 import io.apogeemq.store.file.StoreLayout;
 import io.apogeemq.store.replica.RecordMark;
 import java.io.IOException;
@@ -80,8 +81,8 @@ public final class Restore {
                             + "' is not empty: move it away, or name another directory");
         }
         RestoredTables tables = new RestoredTables(folder, point);
-        files.createDirectories(layout.rootDir());
-        files.createDirectories(layout.commitLogDir());
+        StoreFolders.close(files, layout);
+        files.createPrivateDirectory(layout.commitLogDir());
         Files.createFile(marker); // fails for the second of two restores
         files.forceDirectory(layout.rootDir());
         long damagedBytes;

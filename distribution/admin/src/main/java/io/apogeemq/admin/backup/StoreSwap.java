@@ -3,6 +3,7 @@ package io.apogeemq.admin.backup;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.file.StoreFolders;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.Closeable;
 import java.io.IOException;
@@ -74,7 +75,7 @@ final class StoreSwap implements Closeable {
 
     /** Keeps brokers out, and returns where to write the new store. */
     StoreLayout begin() throws IOException {
-        files.createDirectories(layout.rootDir());
+        StoreFolders.close(files, layout);
         if (lock == null) {
             lock = files.lock(layout.lockFile());
         }
@@ -119,7 +120,7 @@ final class StoreSwap implements Closeable {
                             || entry.equals(marker)
                             || folders.contains(entry);
             if (!stays) {
-                files.createDirectories(to);
+                files.createPrivateDirectory(to);
                 files.rename(entry, to.resolve(name));
             }
         }

@@ -3,6 +3,7 @@ package io.apogeemq.admin.dledger;
 import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.broker.storage.backup.RestoreMarker;
 import io.apogeemq.store.file.StoreFiles;
+import io.apogeemq.store.file.StoreFolders;
 import io.apogeemq.store.file.StoreInUse;
 import io.apogeemq.store.file.StoreLayout;
 import java.io.Closeable;
@@ -101,7 +102,7 @@ final class ImportTarget {
 
     /** Keeps brokers out until {@link #finish}, and other imports until the result is closed. */
     Closeable begin() throws IOException {
-        files.createDirectories(layout.rootDir());
+        StoreFolders.close(files, layout);
         Closeable lock;
         try {
             lock = files.lock(marker);
@@ -115,7 +116,7 @@ final class ImportTarget {
             files.writeForced(temporary, (origin + '\n').getBytes(StandardCharsets.UTF_8));
             files.rename(temporary, originFile);
             files.forceDirectory(layout.rootDir());
-            files.createDirectories(layout.commitLogDir());
+            files.createPrivateDirectory(layout.commitLogDir());
             return lock;
         } catch (IOException e) {
             lock.close();

@@ -8,6 +8,7 @@ import io.apogeemq.admin.output.EscapingOutput;
 import io.apogeemq.admin.output.TextTable;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.common.group.MessageModel;
+import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.common.topic.MessageQueue;
 import io.apogeemq.remoting.protocol.admin.ConsumerRunningInfo;
 import io.apogeemq.remoting.protocol.group.ClientConnection;
@@ -167,7 +168,7 @@ public final class ConsumerStates {
             ClientConnection client = members.get(i).client();
             Path file = folder.resolve(fileName(i + 1, client.clientId()));
             try {
-                Files.createDirectories(folder);
+                DurableFiles.onDisk().createPrivateDirectory(folder);
                 var text = new ByteArrayOutputStream();
                 members.get(i)
                         .print(

@@ -4,6 +4,7 @@ import io.apogeemq.admin.CommandFailed;
 import io.apogeemq.admin.Invocation;
 import io.apogeemq.admin.OptionTexts;
 import io.apogeemq.common.io.AtomicFile;
+import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.remoting.json.JsonBody;
 import io.apogeemq.remoting.json.WireJson;
 import java.io.IOException;
@@ -59,7 +60,7 @@ final class ExportFile {
         Path file = folder.resolve(name);
         byte[] text = content.getBytes(StandardCharsets.UTF_8);
         try {
-            Files.createDirectories(folder);
+            DurableFiles.onDisk().createPrivateDirectory(folder);
             if (isSecret) {
                 Path temporary = Files.createTempFile(folder, name, ".tmp"); // for its owner alone
                 Files.write(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);

@@ -3,6 +3,7 @@ package io.apogeemq.namesrv.controller.raft;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.error.ErrorCategory;
 import io.apogeemq.common.error.MqException;
+import io.apogeemq.common.io.DurableFiles;
 import io.apogeemq.namesrv.controller.model.Answer;
 import io.apogeemq.namesrv.controller.model.Command;
 import io.apogeemq.namesrv.controller.model.ControllerState;
@@ -110,6 +111,7 @@ public final class RaftNode implements Consensus {
             Path data = dataOf(config);
             requireAccess(config.directory());
             requireAccess(data);
+            DurableFiles.onDisk().claimDirectory(config.directory());
             Divergence.setAside(config, data);
             this.identity = new GroupIdentity(config, data);
             this.newcomer =
