@@ -25,6 +25,8 @@ ENV APOGEE_STATE_DIR=/var/lib/apogeemq
 ENV APOGEE_STATE_DIR_OF_IMAGE=/var/lib/apogeemq
 ENV APOGEE_LOG_TO=stdout
 ENV APOGEE_METRICS_PROM_EXPORTER_HOST=0.0.0.0
+# The clients of mqstandalone are outside its container.
+ENV APOGEE_SERVE_PRIVATE_NETWORKS=true
 
 USER 10001:10001
 WORKDIR /var/lib/apogeemq

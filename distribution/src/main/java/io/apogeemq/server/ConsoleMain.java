@@ -5,8 +5,13 @@ import io.apogeemq.admin.ClusterConflict;
 import io.apogeemq.admin.Context;
 import io.apogeemq.admin.UsageProblem;
 import io.apogeemq.client.error.ClientConfigException;
+import io.apogeemq.common.config.ConfigKey;
+import io.apogeemq.common.config.ConfigResolver;
+import io.apogeemq.common.config.ConfigSchema;
 import io.apogeemq.console.Console;
 import io.apogeemq.console.ConsoleConfig;
+import io.apogeemq.remoting.access.AccessKeys;
+import io.apogeemq.remoting.access.ClientAddresses;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +22,7 @@ import org.apache.commons.cli.ParseException;
 
 /** Serves the web console of any cluster. */
 public final class ConsoleMain implements ServerProgram {
+    private static final ConfigKey CLIENTS = AccessKeys.CLIENT_ADDRESSES;
     private static final String USAGE =
             """
             usage: mqconsole -n HOST:9876 [options]
@@ -28,6 +34,8 @@ public final class ConsoleMain implements ServerProgram {
                                        read-only, and shows no content of messages, unless the
                                        brokers have access control
                   --hosts NAME,NAME    host names under which browsers reach it, besides localhost
+                  --clientAddresses LIST  who may visit a cluster without access control, besides
+                                       this machine and private networks
                   --readOnly           refuse changes also on loopback
                   --version            print the version and exit
               -h, --help               print this and exit
@@ -48,6 +56,7 @@ public final class ConsoleMain implements ServerProgram {
         return ConsoleOptions.ALONE.addTo(
                 new Options()
                         .addOption("n", "namesrvAddr", true, "the NameServers")
+                        .addOption(null, CLIENTS.name(), true, "further visitors")
                         .addOption(null, Context.OPTION, true, "the context"));
     }
 
@@ -66,6 +75,7 @@ public final class ConsoleMain implements ServerProgram {
         ConsoleConfig config =
                 ConsoleOptions.ALONE
                         .read(line, ConsoleConfig.DEFAULT_PORT)
+                        .serving(clients(start))
                         .withTls(TlsStart.checkedSettings(environment, start.warnings()::add));
         Console console =
                 ConsoleOptions.ALONE.start(
@@ -77,6 +87,19 @@ public final class ConsoleMain implements ServerProgram {
             throw new ParseException(e.getMessage());
         }
         return List.of(ConsoleOptions.line(console));
+    }
+
+    private static ClientAddresses clients(Start start) {
+        ConfigResolver settings =
+                ConfigSchema.builder()
+                        .add(AccessKeys.ofClientAddresses())
+                        .build()
+                        .resolver()
+                        .environment(start.environment());
+        if (start.line().hasOption(CLIENTS.name())) {
+            settings.option("--" + CLIENTS, CLIENTS, start.line().getOptionValue(CLIENTS.name()));
+        }
+        return ClientAddresses.of(settings.resolve());
     }
 
     private static Map<String, String> withContext(Start start) throws ParseException {

@@ -299,7 +299,12 @@ public final class NodeMain implements ServerProgram {
         hosts.add(node.name());
         var config =
                 new ConsoleConfig(
-                        node.bindAddress(), port, hosts, false, TlsStart.settings(node.shared()));
+                        node.bindAddress(),
+                        port,
+                        hosts,
+                        false,
+                        TlsStart.settings(node.shared()),
+                        AccessConfig.of(node.shared()).clients());
         Console console =
                 parts.add(
                         Console.start(

@@ -9,6 +9,7 @@ import io.apogeemq.common.config.ConfigResolver;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.console.ConsoleConfig;
 import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.access.AccessKeys;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -115,7 +116,9 @@ public final class StandaloneMain implements ServerProgram {
         }
         if (!line.hasOption("noConsole")) {
             String nameServer = server.nameServerAddress();
-            console = console.withTls(TlsStart.settings(values));
+            console =
+                    console.withTls(TlsStart.settings(values))
+                            .serving(AccessConfig.of(values).clients());
             lines.add(
                     ConsoleOptions.line(
                             ConsoleOptions.EMBEDDED.start(
@@ -144,7 +147,9 @@ public final class StandaloneMain implements ServerProgram {
     }
 
     private static ConfigValues settings(Start start, boolean anyPorts) {
-        ConfigResolver resolver = start.brokerSettings();
+        ConfigResolver resolver =
+                start.brokerSettings()
+                        .fallback("mqstandalone", AccessKeys.SERVE_PRIVATE_NETWORKS, "false");
         if (anyPorts) {
             resolver.option("--ports", BrokerConfigKeys.LISTEN_PORT, "0");
             resolver.fallback("--ports", MetricsKeys.PORT, "0");

@@ -225,7 +225,9 @@ public final class NamesrvServer implements AutoCloseable {
                         () -> new BoundedExecutor("external", 1, ADMIN_QUEUE),
                         BoundedExecutor::close);
         ProcessorTable table =
-                new ExternalRequests(requests).table(guard.permissions().keySet(), lists, times);
+                new ExternalRequests(requests)
+                        .table(guard.permissions().keySet(), lists, times)
+                        .admitting(guard::admitByAddress);
         part(
                 "external-server",
                 () -> {

@@ -2,6 +2,7 @@ package io.apogeemq.grpc;
 
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.grpc.cluster.BrokerTrust.Demand;
+import io.apogeemq.remoting.access.ClientAddresses;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
  * @param nameServers called from any thread
  * @param credentials with which servers sign their requests to each other
  * @param demand what a broker must check before it gets the requests of clients
+ * @param clients whose requests also go to a broker without access control
  */
 public record GatewayConfig(
         InetSocketAddress address,
@@ -29,7 +31,8 @@ public record GatewayConfig(
         String cluster,
         Supplier<List<String>> nameServers,
         Credentials credentials,
-        Demand demand) {
+        Demand demand,
+        ClientAddresses clients) {
     /**
      * @param isListedAs whether an address of a route means this broker
      * @param localAddress at which this process reaches it, also when the advertised one is a mapped port
@@ -46,7 +49,8 @@ public record GatewayConfig(
             IntSupplier maxMessageBytes,
             Broker broker,
             Supplier<List<String>> nameServers,
-            Credentials credentials) {
+            Credentials credentials,
+            ClientAddresses clients) {
         this(
                 address,
                 Optional.empty(),
@@ -55,7 +59,8 @@ public record GatewayConfig(
                 "",
                 nameServers,
                 credentials,
-                Demand.NOTHING);
+                Demand.NOTHING,
+                clients);
     }
 
     /** The address to connect to for an address of a route. */

@@ -6,6 +6,7 @@ import apache.rocketmq.v2.ReceiveMessageRequest;
 import apache.rocketmq.v2.SendMessageRequest;
 import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.ThreadStackTrace;
+import io.apogeemq.common.access.IpAddress;
 import io.apogeemq.common.concurrent.BoundedExecutor;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.concurrent.Workers;
@@ -101,7 +102,7 @@ final class GatewayServer {
                         Clock.SYSTEM);
         Routes routes = new Routes(nameServers, config.cluster(), Clock.SYSTEM);
         Optional<String> home = config.broker().map(GatewayConfig.Broker::localAddress);
-        this.trust = new BrokerTrust(config.credentials(), config.demand(), home);
+        this.trust = new BrokerTrust(config.credentials(), config.demand(), home, Optional.empty());
         // Strangers can fill these connections, so gRPC's routes have others.
         this.ofLookups = remoting.child(loops.group().next(), ProcessorTable.NONE);
         this.lookups =
@@ -226,9 +227,10 @@ final class GatewayServer {
     }
 
     private BrokerConnections connect(Client client, EventLoop ioThread) {
+        IpAddress from = IpAddress.parse(client.lastAccepted().address());
         return new BrokerConnections(
                 remoting.child(ioThread, BrokerRequests.of(client, config.maxMessageBytes())),
-                trust,
+                config.clients().contains(from) ? trust : trust.forStranger(from),
                 ioThread,
                 config::dialled);
     }

@@ -20,6 +20,7 @@ import io.apogeemq.common.group.SubscriptionGroupConfig;
 import io.apogeemq.common.topic.QueuePermission;
 import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.grpc.status.Refusal;
+import io.apogeemq.remoting.access.ClientAddresses;
 import io.apogeemq.remoting.access.RequestSignature;
 import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestCode;
@@ -136,7 +137,8 @@ class ForwardingTest {
                                 () -> 100_000,
                                 new GatewayConfig.Broker(addressOf(mapped), ownBroker),
                                 () -> List.of(addressOf(dead), address()),
-                                credentials),
+                                credentials,
+                                ClientAddresses.USUAL),
                         loops);
         gateway.start(); // the first call waits in the backlog
         channel =

@@ -154,7 +154,7 @@ public final class Console implements AutoCloseable {
             hosts.add(config.bindAddress());
             entrance =
                     new Entrance(
-                            new Guard(policy(), hosts),
+                            new Guard(policy(), hosts, config.clients()),
                             usersPolicy(),
                             server.port(),
                             new Room(loops.budget()),

@@ -13,11 +13,13 @@ import io.apogeemq.client.producer.TransactionProducer;
 import io.apogeemq.client.producer.TransactionState;
 import io.apogeemq.common.Live;
 import io.apogeemq.common.TestSeed;
+import io.apogeemq.common.access.AddressSet;
 import io.apogeemq.common.group.ConsumeFrom;
 import io.apogeemq.common.message.Message;
 import io.apogeemq.console.frame.Link;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.http.Routes;
+import io.apogeemq.remoting.access.ClientAddresses;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -132,6 +134,20 @@ class ConsoleSafetyTest {
         assertTrue(
                 withContentOnLoopback.size() > 10,
                 () -> "the test sees content only in " + withContentOnLoopback);
+    }
+
+    @Test
+    void withoutUsersItShowsNothingToAnAddressThatIsNotServed() {
+        var elsewhere = new ClientAddresses(AddressSet.parse("10.201.0.0/16"), "another network");
+
+        try (Console console =
+                cluster.startConsole(ConsoleConfig.onLoopback(0).serving(elsewhere))) {
+            for (String path : List.of("/", "/api/v1/topics")) {
+                var answer = new Http(console.url()).get(path);
+                assertEquals(403, answer.statusCode());
+                assertTrue(answer.body().contains("clientAddresses"), answer.body());
+            }
+        }
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -208,11 +209,17 @@ public final class ServerProcess implements AutoCloseable {
             process.close();
         }
         starts++;
+        Map<String, String> environment = new HashMap<>();
+        environment.put("JAVA_OPT_EXT", javaOptions + " -Dapogeemq.logDir=.");
+        if (!host.equals(
+                Host.LOCAL)) { // the hosts of a Network are link-local, which is not private
+            environment.put("APOGEE_ADMIN_ADDRESSES", "127.0.0.0/8,::1,169.254.0.0/16,fc00::/7");
+        }
         process =
                 OsProcess.start(
                         script + "-" + starts,
                         folder,
-                        Map.of("JAVA_OPT_EXT", javaOptions + " -Dapogeemq.logDir=."),
+                        environment,
                         host.command(
                                 "sh",
                                 install.script(script).toString(),

@@ -26,6 +26,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.grpc.Gateway;
 import io.apogeemq.grpc.GatewayConfig;
 import io.apogeemq.grpc.cluster.BrokerTrust.Demand;
+import io.apogeemq.remoting.access.ClientAddresses;
 import io.apogeemq.remoting.balancer.Balancer;
 import io.apogeemq.remoting.client.ClientConfig;
 import io.apogeemq.remoting.client.RemotingClient;
@@ -192,6 +193,24 @@ class GatewayAloneTest {
         }
     }
 
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void withoutAccessControlAStrangerIsRefusedAlsoIfTheBrokerWouldServeIt() throws Exception {
+        cluster.topic("T", 1, cluster.master("a", "clientAddresses=*"));
+        EventLoops loops = add(new EventLoops("alone", 2, Transport.AUTO));
+        loops.balancers().trust(AddressSet.parse("127.0.0.2"), 100);
+        int port = gateway(Credentials.NONE, Demand.NOTHING, loops).port();
+
+        shopBehind("127.0.0.2", port, Balancer.version1("10.201.7.7"), false)
+                .send(message("T", "x"));
+        Stubs stranger = shopBehind("127.0.0.2", port, Balancer.version1("203.0.113.7"), false);
+
+        assertRefused(Code.FORBIDDEN, "clientAddresses", stranger.trySend(message("T", "x")));
+        assertRefused(Code.FORBIDDEN, "clientAddresses", stranger.route("T").getStatus());
+        assertRefused(Code.FORBIDDEN, "clientAddresses", stranger.route("Absent").getStatus());
+        assertRefused(Code.FORBIDDEN, "clientAddresses", stranger.heartbeat());
+    }
+
     private Stubs shopBehind(String from, int port, byte[] header, boolean isEncrypted)
             throws Exception {
         NettyChannelBuilder channel = channelTo(add(new Balancer(from, port, header)).port());
@@ -352,7 +371,8 @@ class GatewayAloneTest {
                         "Other",
                         () -> nameServers,
                         credentials,
-                        demand);
+                        demand,
+                        ClientAddresses.USUAL);
         Gateway gateway = add(new Gateway(config, loops));
         gateway.start().join();
         return gateway;

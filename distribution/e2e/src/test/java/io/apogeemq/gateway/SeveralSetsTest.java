@@ -27,6 +27,7 @@ import io.apogeemq.e2e.Deadline;
 import io.apogeemq.grpc.Gateway;
 import io.apogeemq.grpc.GatewayConfig;
 import io.apogeemq.grpc.message.Times;
+import io.apogeemq.remoting.access.ClientAddresses;
 import io.apogeemq.remoting.client.FaultyProxy;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
@@ -240,7 +241,8 @@ class SeveralSetsTest {
                                 () -> 1 << 20,
                                 new GatewayConfig.Broker(b.address(), line.address()),
                                 () -> List.of(cluster.servers.nameServers()),
-                                Credentials.NONE),
+                                Credentials.NONE,
+                                ClientAddresses.USUAL),
                         cluster.servers.loops());
         far.start().join();
         return far;

@@ -6,6 +6,7 @@ import io.apogeemq.common.access.Credentials;
 import io.apogeemq.e2e.Deadline;
 import io.apogeemq.grpc.Gateway;
 import io.apogeemq.grpc.GatewayConfig;
+import io.apogeemq.remoting.access.ClientAddresses;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.RemotingCommand;
@@ -74,7 +75,8 @@ final class BridgedGateway implements AutoCloseable {
                                 () -> 1 << 20,
                                 new GatewayConfig.Broker(real(home), real(home)),
                                 () -> nameServers,
-                                Credentials.NONE),
+                                Credentials.NONE,
+                                ClientAddresses.USUAL),
                         loops);
         gateway.start().join();
         var headers = new Metadata();

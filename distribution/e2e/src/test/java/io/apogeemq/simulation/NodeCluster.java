@@ -35,8 +35,8 @@ final class NodeCluster implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(NodeCluster.class);
 
-    /** Simulated servers have no users, and their clocks drift by 2 %. */
-    private static final Set<Kind> SIMULATED = Set.of(Kind.OPEN_ACCESS, Kind.CLOCK_SKEW);
+    /** The clocks of simulated servers drift by 2 %. */
+    private static final Set<Kind> SIMULATED = Set.of(Kind.CLOCK_SKEW);
 
     final Timeline time;
 

@@ -13,6 +13,7 @@ import io.apogeemq.grpc.cluster.BrokerTrust.Demand;
 import io.apogeemq.monitoring.MetricSource;
 import io.apogeemq.namesrv.route.PeerWatch;
 import io.apogeemq.remoting.access.AccessConfig;
+import io.apogeemq.remoting.access.ClientAddresses;
 import io.apogeemq.remoting.server.PortUnavailable;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.net.InetSocketAddress;
@@ -44,7 +45,8 @@ public final class GrpcStart {
                                 broker::isListedAs,
                                 StandaloneServer.localAddress(bindAddress) + ':' + broker.port()),
                         () -> LookupKeys.nameServers(broker.settings()),
-                        AccessConfig.of(values).innerCredentials().orElse(Credentials.NONE)),
+                        AccessConfig.of(values).innerCredentials().orElse(Credentials.NONE),
+                        ClientAddresses.of(values)),
                 loops);
     }
 
@@ -116,7 +118,8 @@ public final class GrpcStart {
                         values.text(ProxyKeys.CLUSTER),
                         nameServers,
                         credentials,
-                        authorizes ? Demand.AUTHORIZATION : withoutRules);
+                        authorizes ? Demand.AUTHORIZATION : withoutRules,
+                        ClientAddresses.of(values));
         Gateway gateway = parts.add(new Gateway(config, loops));
         gateway.start().join();
         node.ifPresent(it -> it.steer(gateway::setServing));

@@ -59,6 +59,7 @@ final class ProxyKeys {
                         .add(AccessKeys.AUTHENTICATION_ENABLED, AccessKeys.AUTHORIZATION_ENABLED)
                         .add(ENABLE_ACL, AccessKeys.INNER_CREDENTIALS)
                         .add(AccessKeys.TRUSTED_BALANCER_ADDRESSES)
+                        .add(AccessKeys.ofClientAddresses())
                         .add(
                                 ExporterKeys.TYPE,
                                 METRICS_PORT,

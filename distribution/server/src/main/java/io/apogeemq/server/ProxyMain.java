@@ -8,6 +8,7 @@ import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.monitoring.MonitoringPort;
 import io.apogeemq.remoting.access.AccessConfig;
 import io.apogeemq.remoting.access.AccessKeys;
+import io.apogeemq.remoting.access.ClientAddresses;
 import io.apogeemq.remoting.server.Health;
 import io.apogeemq.remoting.transport.EventLoops;
 import java.nio.file.Path;
@@ -125,6 +126,13 @@ public final class ProxyMain implements ServerProgram {
                         metrics -> monitoring.watch(() -> Health.ready("serving gRPC"), metrics),
                         Optional.empty()));
         start.parts().add(monitoring::beginStop);
+        if (!authenticates) {
+            lines.addAll(
+                    ServerProgram.accessLine(
+                            values,
+                            "unless the brokers have access control, "
+                                    + ClientAddresses.of(values).summary()));
+        }
         lines.add(bootLine());
         return lines;
     }

@@ -114,10 +114,12 @@ interface ServerProgram {
     }
 
     /**
-     * The line about access for the terminal. With settings that don't mention access, it is only in
-     * the log, so scripts get the output that they know.
+     * The line about access for the terminal. On loopback, and with settings that don't mention access, it
+     * is only in the log.
      */
     static List<String> accessLine(ConfigValues values, String summary) {
-        return AccessKeys.isAnySet(values) ? List.of(summary) : List.of();
+        boolean isOnLoopback =
+                values.text(BrokerConfigKeys.BIND_ADDRESS).matches("localhost|::1|127\\..*");
+        return !isOnLoopback || AccessKeys.isAnySet(values) ? List.of(summary) : List.of();
     }
 }

@@ -129,10 +129,10 @@ class BrokerMainTest {
     }
 
     @Test
-    void theFilesOfANewInstallationOnlyLimitWhoMayChangeThings() {
+    void theFilesOfANewInstallationSetNothing() {
         for (String name : List.of("broker.conf", "namesrv.conf")) {
             assertEquals(
-                    List.of("adminAddresses"),
+                    List.of(),
                     ConfigFile.read(Path.of("../conf", name)).entries().stream()
                             .map(ConfigFile.Entry::key)
                             .toList());

@@ -27,7 +27,7 @@ import java.util.TreeSet;
  *     any of them checks
  * @param unsignedCodes requests that need no signature
  * @param unruledCodes requests that need no rule
- * @param adminAddresses empty: all
+ * @param clients all while access control is on, or only logs
  */
 public record AccessConfig(
         boolean isEnabled,
@@ -40,10 +40,11 @@ public record AccessConfig(
         Set<Integer> unsignedCodes,
         Set<Integer> unruledCodes,
         AddressSet adminAddresses,
+        ClientAddresses clients,
         AddressSet trustedServerAddresses,
         boolean audits) {
 
-    /** Everything is open to everybody. */
+    /** The defaults: addresses decide who is served. */
     public static final AccessConfig OFF =
             of(ConfigSchema.builder().add(AccessKeys.shared()).build().resolver().resolve());
 
@@ -93,11 +94,14 @@ public record AccessConfig(
     /** @param onlyLogs the mode now, which may have changed since the start */
     String summary(boolean onlyLogs) {
         String admins =
-                adminAddresses.isEmpty()
-                        ? "anybody may change and delete everything"
-                        : "changes only from " + adminAddresses;
+                "changes only from "
+                        + (adminAddresses.equals(ClientAddresses.NEARBY)
+                                ? "this machine and private networks"
+                                : adminAddresses);
         if (!isEnabled) {
-            return "access control is off: anybody may send and read, " + admins;
+            return "access control is off: "
+                    + clients.summary()
+                    + (adminAddresses.equals(ClientAddresses.NEARBY) ? "" : "; " + admins);
         }
         if (onlyLogs) {
             return "access control only logs: anybody may send and read, " + admins;
@@ -142,6 +146,7 @@ public record AccessConfig(
                             && values.bool(AccessKeys.ACL_ENABLE);
             boolean authorizes = aclEnable || values.bool(AccessKeys.AUTHORIZATION_ENABLED);
             boolean isEnabled = authorizes || values.bool(AccessKeys.AUTHENTICATION_ENABLED);
+            AddressSet admins = AddressSet.parse(values.text(AccessKeys.ADMIN_ADDRESSES));
             return new AccessConfig(
                     isEnabled,
                     authorizes,
@@ -152,7 +157,8 @@ public record AccessConfig(
                     credentials(AccessKeys.SECOND_INNER_CREDENTIALS, "accessKey", "secretKey"),
                     codes(AccessKeys.AUTHENTICATION_WHITELIST),
                     codes(AccessKeys.AUTHORIZATION_WHITELIST),
-                    AddressSet.parse(values.text(AccessKeys.ADMIN_ADDRESSES)),
+                    admins.isEmpty() ? ClientAddresses.NEARBY : admins,
+                    isEnabled ? ClientAddresses.ALL : ClientAddresses.of(values),
                     AddressSet.parse(values.text(AccessKeys.TRUSTED_SERVER_ADDRESSES)),
                     values.isSet(AccessKeys.AUDIT_LOG)
                             ? values.bool(AccessKeys.AUDIT_LOG)

@@ -62,10 +62,20 @@ public final class AccessKeys {
                     .build();
     public static final ConfigKey ADMIN_ADDRESSES =
             addresses("adminAddresses")
-                    .defaultShownAs("all")
+                    .defaultsTo(ClientAddresses.NEARBY_LIST)
                     .means(
                             "Without access control: from where changes, backups and the requests"
                                     + " of other servers are taken.")
+                    .build();
+    public static final ConfigKey CLIENT_ADDRESSES =
+            addresses("clientAddresses")
+                    .means("Without access control: further addresses that may send and read.")
+                    .build();
+    public static final ConfigKey SERVE_PRIVATE_NETWORKS =
+            ConfigKey.bool("servePrivateNetworks")
+                    .defaultsTo("true")
+                    .defaultShownAs("true, but false for mqstandalone outside the image")
+                    .means("Without access control: private networks may send and read.")
                     .build();
     public static final ConfigKey TRUSTED_SERVER_ADDRESSES =
             addresses("trustedServerAddresses")
@@ -108,15 +118,23 @@ public final class AccessKeys {
             AUTHENTICATION_WHITELIST,
             AUTHORIZATION_WHITELIST,
             ADMIN_ADDRESSES,
+            CLIENT_ADDRESSES,
+            SERVE_PRIVATE_NETWORKS,
             TRUSTED_SERVER_ADDRESSES,
             TRUSTED_BALANCER_ADDRESSES,
             AUDIT_LOG
         };
     }
 
+    /** Those that {@link ClientAddresses} reads. */
+    public static ConfigKey[] ofClientAddresses() {
+        return new ConfigKey[] {CLIENT_ADDRESSES, ADMIN_ADDRESSES, SERVE_PRIVATE_NETWORKS};
+    }
+
     /** Whether any of these keys is set. */
     public static boolean isAnySet(ConfigValues values) {
         return values.settings().stream()
+                .filter(it -> !it.key().equals(SERVE_PRIVATE_NETWORKS)) // mqstandalone sets it
                 .anyMatch(it -> !it.isDefault() && contains(it.key().name()));
     }
 

@@ -79,11 +79,11 @@ final class Authenticator {
     }
 
     /** The client's address, which is parsed only when it differs from the last one. */
-    IpAddress address(Forwarded client) {
+    IpAddress address(String forwardedFor) {
         LastProof last = LAST_PROOFS.get();
-        if (last.address == null || !last.addressText.equals(client.address())) {
-            last.address = IpAddress.parse(client.address().split("%", 2)[0]); // without a scope
-            last.addressText = client.address();
+        if (last.address == null || !last.addressText.equals(forwardedFor)) {
+            last.address = IpAddress.parse(forwardedFor.split("%", 2)[0]); // without a scope
+            last.addressText = forwardedFor;
         }
         return last.address;
     }

@@ -43,14 +43,14 @@ import java.util.function.UnaryOperator;
  *
  * <pre>
  * access control   sends, pulls, reads       changes, backups, requests of servers
- * off              anybody                   adminAddresses
+ * off              {@link ClientAddresses}   those among adminAddresses
  * only logs        anybody                   whoever is allowed, and adminAddresses
  * on               whoever is allowed        whoever is allowed
  * </pre>
  *
  * <p>Threads: safe for any thread; never blocks. Owns the thread {@code audit}.
  *
- * <p>Hot path: while access control is off, sends and pulls don't come here. While it is on, a
+ * <p>Hot path: while access control is off, a send or pull takes a look-up of its address. While it is on, a
  * request takes one HMAC and a few small objects.
  */
 public final class Guard implements AutoCloseable {
@@ -83,6 +83,7 @@ public final class Guard implements AutoCloseable {
     }
 
     private final AccessConfig config;
+    private final String server;
     private final String cluster;
     private final Clock clock;
     private final Optional<TlsServer> tls;
@@ -90,7 +91,7 @@ public final class Guard implements AutoCloseable {
     private final PasswordTurns turns;
     private final AuditLog audit;
     private final RefusedClient refusedClient;
-    private final AdminAddresses admins;
+    private final ListedAddresses admins;
     private final int[] unsignedCodes;
     private final int[] unruledCodes;
     private final BooleanSupplier isLogOnly;
@@ -120,6 +121,7 @@ public final class Guard implements AutoCloseable {
             IntFunction<Workers> auditThread) {
         this.config = config;
         this.isLogOnly = isLogOnly;
+        this.server = server;
         this.cluster = cluster;
         this.clock = clock;
         this.tls = tls;
@@ -128,7 +130,7 @@ public final class Guard implements AutoCloseable {
         this.turns = new PasswordTurns(PAUSE_AFTER_WRONG, LANES_PER_ADDRESS, clock);
         this.audit = new AuditLog(server, config.audits(), clock, auditThread);
         this.refusedClient = new RefusedClient(clock);
-        this.admins = new AdminAddresses(config.adminAddresses());
+        this.admins = new ListedAddresses(config.adminAddresses());
         this.unsignedCodes = sorted(config.unsignedCodes());
         this.unruledCodes = sorted(config.unruledCodes());
         List<User> initial =
@@ -207,13 +209,40 @@ public final class Guard implements AutoCloseable {
         return Map.copyOf(permissions);
     }
 
-    /** Notes the permission of a code, and returns whether its requests have to pass {@link #admit}. */
+    /** Notes the permission of a code, and returns whether its requests have to pass {@link #admit}. The others pass {@link #admitByAddress}. */
     public boolean declare(int code, Permission permission) {
         permissions.put(code, permission);
-        boolean watchesAdmins = config.audits() || !config.adminAddresses().isEmpty();
+
         return config.isEnabled()
                 ? permission.kind() != Kind.PUBLIC || permission.isConditional()
-                : watchesAdmins && permission.isAdministrative();
+                : permission.isAdministrative();
+    }
+
+    /**
+     * Refuses a peer that is not among the {@link ClientAddresses}, and such a client of a gateway or slave. Routes are
+     * public, as with access control: Apache's producers would turn that refusal into "No route info", and they show a broker's.
+     *
+     * @throws RequestRefused if the sender is not admitted
+     */
+    public Rights admitByAddress(RemotingCommand request, Signers peer) {
+        int code = request.code();
+        if (!config.isEnabled() && code != RequestCode.GET_ROUTEINFO_BY_TOPIC) {
+            requireClientAddress(peer.address(), code, false);
+            String forwardedFor = request.fields().stringOrNull(Forwarded.ADDRESS);
+            if (forwardedFor != null) {
+                requireClientAddress(authenticator.address(forwardedFor), code, true);
+            }
+        }
+        return Rights.ALL;
+    }
+
+    private void requireClientAddress(IpAddress from, int code, boolean isForwarded) {
+        if (!config.clients().contains(from)) {
+            String why = ClientAddresses.refusal(from, "the server '" + server + "'");
+            audit.refused(true, "", from, code, why);
+            refusedClient.note("", from, code, isForwarded, why);
+            throw Reason.NOT_AUTHORIZED.refusal(why);
+        }
     }
 
     /**
@@ -223,6 +252,7 @@ public final class Guard implements AutoCloseable {
      * @throws Signers.NotYet if the signature has to wait for its turn
      */
     public Rights admit(Permission declared, RemotingCommand request, Signers peer) {
+        admitByAddress(request, peer);
         Permission permission = declared.of(request);
         int code = request.code();
         IpAddress from = peer.address();
@@ -283,7 +313,7 @@ public final class Guard implements AutoCloseable {
                 return unproven(code, "", gateway.address(), true, UNKNOWN_GATEWAY);
             }
         }
-        IpAddress from = authenticator.address(client);
+        IpAddress from = authenticator.address(client.address());
         Sender signer = client.accessKey().isEmpty() ? null : signer(client, from, gateway, now);
         if (signer == null) {
             return stranger(code, client.accessKey(), from, true, gateway, now);
@@ -399,7 +429,9 @@ public final class Guard implements AutoCloseable {
     }
 
     private boolean isOpenTo(IpAddress from) {
-        return (!config.isEnabled() || isLogOnly()) && admins.contains(from);
+        return (!config.isEnabled() || isLogOnly())
+                && admins.contains(from)
+                && config.clients().contains(from);
     }
 
     private void requireAdminAddress(Sender sender, int code, Permission permission) {

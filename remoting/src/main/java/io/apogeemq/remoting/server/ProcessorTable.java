@@ -51,6 +51,16 @@ public final class ProcessorTable {
         return new ProcessorTable(routes, refusal, publish, times);
     }
 
+    /** This table of requests that need no right, with one admission for all. */
+    public ProcessorTable admitting(Admission admission) {
+        IntObjectMap<Route> guarded = new IntObjectHashMap<>();
+        routes.forEach(
+                (code, it) ->
+                        guarded.put(
+                                code, new Route(it.processor(), it.executor(), admission, false)));
+        return new ProcessorTable(guarded, others, publish, times);
+    }
+
     /** Publishes the work staged on this io thread, see {@link Builder#beforeAnswers}. */
     public void publish() {
         publish.run();
@@ -140,7 +150,10 @@ public final class ProcessorTable {
                 int code, RequestProcessor processor, Permission permission, Executor executor) {
             if (!guard.declare(code, permission)) {
                 return new Route(
-                        limited(code, processor), executor, null, permission.isOnlyForServers());
+                        limited(code, processor),
+                        executor,
+                        guard::admitByAddress,
+                        permission.isOnlyForServers());
             }
             // On the processor's thread, since the check may have to read a large body.
             RequestProcessor checked =

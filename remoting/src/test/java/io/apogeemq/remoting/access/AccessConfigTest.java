@@ -70,7 +70,7 @@ class AccessConfigTest {
     @Test
     void saysInOneLineWhatIsOpen() {
         assertEquals(
-                "access control is off: anybody may send and read, anybody may change and delete everything",
+                "access control is off: clients are served from this machine and private networks (clientAddresses names others), which protects nothing behind NAT or a proxy",
                 AccessConfig.OFF.summary());
         assertEquals(
                 "access control only logs: anybody may send and read, changes only from 10.0.0.0/8",

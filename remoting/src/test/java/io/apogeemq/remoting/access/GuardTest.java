@@ -15,7 +15,6 @@ import static io.apogeemq.remoting.code.RequestCode.WHO_AM_I;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,6 +23,7 @@ import io.apogeemq.common.Live;
 import io.apogeemq.common.access.AddressSet;
 import io.apogeemq.common.access.Credentials;
 import io.apogeemq.common.access.Decision;
+import io.apogeemq.common.access.IpAddress;
 import io.apogeemq.common.access.PolicyType;
 import io.apogeemq.common.access.Resource;
 import io.apogeemq.common.access.Rule;
@@ -54,6 +54,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Live
 class GuardTest {
@@ -98,16 +100,13 @@ class GuardTest {
     }
 
     @Test
-    void switchedOffNoRequestPassesTheGuard() {
+    void switchedOffThisMachineMayDoEverything() {
         start();
 
         assertPasses(server.call(NONE, DELETE_TOPIC_IN_BROKER, "orders"));
+        assertPasses(server.call(NONE, SEND_MESSAGE, "orders"));
 
         assertSame(Rights.ALL, server.lastRights);
-        server.guard
-                .permissions()
-                .keySet()
-                .forEach(code -> assertNull(server.table.route(code).admission()));
         assertEquals(List.of(), server.auditLines());
     }
 
@@ -116,10 +115,28 @@ class GuardTest {
         start(FAR_ADMINS);
 
         assertPasses(server.call(NONE, SEND_MESSAGE, "orders"));
-        assertNull(server.table.route(SEND_MESSAGE).admission());
+        assertSame(Rights.ALL, server.lastRights);
         assertForbidden("adminAddresses", server.call(NONE, DELETE_TOPIC_IN_BROKER, "orders"));
         assertForbidden("127.0.0.1", server.call(ROOT, REGISTER_BROKER, ""));
         assertFalse(server.guard.admitsServer(InetAddress.getLoopbackAddress(), "replication"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "auditLogEnabled=false, 10.201.7.7, true",
+        "auditLogEnabled=false, 203.0.113.7, false",
+        "adminAddresses=, 203.0.113.7, false",
+        "clientAddresses=*, 203.0.113.7, false",
+        "adminAddresses=203.0.113.7, 203.0.113.7, true",
+        "servePrivateNetworks=false, 10.201.7.7, false"
+    })
+    void switchedOffTheLogGoesOnlyToServedAdminAddresses(
+            String setting, String slave, boolean isAdmitted) {
+        start(setting);
+
+        assertEquals(
+                isAdmitted,
+                server.guard.admitsServer(IpAddress.parse(slave).toInetAddress(), "the log"));
     }
 
     @Test

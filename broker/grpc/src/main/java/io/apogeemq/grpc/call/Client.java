@@ -301,7 +301,7 @@ public final class Client {
     }
 
     /** The newest valid signature, for a stream that has been open for too long to use its own. */
-    Forwarded lastAccepted() {
+    public Forwarded lastAccepted() {
         return lastAccepted;
     }
 

@@ -2,9 +2,12 @@ package io.apogeemq.grpc.cluster;
 
 import apache.rocketmq.v2.Code;
 import io.apogeemq.common.access.Credentials;
+import io.apogeemq.common.access.IpAddress;
 import io.apogeemq.grpc.status.Refusal;
 import io.apogeemq.grpc.status.Statuses;
+import io.apogeemq.remoting.access.ClientAddresses;
 import io.apogeemq.remoting.client.Caller;
+import io.apogeemq.remoting.code.Reason;
 import io.apogeemq.remoting.code.RequestCode;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.command.CommandHeader;
@@ -35,8 +38,13 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param credentials of the gateway, for which our brokers believe what it says about a client
  * @param home the address of the broker in this process, which is not asked
+ * @param stranger a client outside the gateway's {@link ClientAddresses}, whom only a broker with access control gets
  */
-public record BrokerTrust(Credentials credentials, Demand demand, Optional<String> home) {
+public record BrokerTrust(
+        Credentials credentials,
+        Demand demand,
+        Optional<String> home,
+        Optional<IpAddress> stranger) {
     /** What the operator of a gateway expects to be checked. */
     public enum Demand {
         NOTHING,
@@ -44,9 +52,16 @@ public record BrokerTrust(Credentials credentials, Demand demand, Optional<Strin
         AUTHORIZATION
     }
 
+    /** The same for the connections of such a client. */
+    public BrokerTrust forStranger(IpAddress client) {
+        return new BrokerTrust(credentials, demand, home, Optional.of(client));
+    }
+
     /** Whether each new connection to this address begins with {@link #ask}. */
     boolean asks(String address) {
-        return (demand != Demand.NOTHING || !credentials.equals(Credentials.NONE))
+        return (demand != Demand.NOTHING
+                        || !credentials.equals(Credentials.NONE)
+                        || stranger.isPresent())
                 && !address.equals(home.orElse(""));
     }
 
@@ -68,6 +83,9 @@ public record BrokerTrust(Credentials credentials, Demand demand, Optional<Strin
     }
 
     private Credentials decide(String address, RemotingCommand answer) {
+        if (ClientAddresses.isRefusal(answer.remark())) { // the gateway's own address
+            throw Statuses.refusal(answer);
+        }
         if (Statuses.isFromAccessControl(answer)) {
             throw new Refusal(
                     Code.UNAUTHORIZED,
@@ -92,6 +110,16 @@ public record BrokerTrust(Credentials credentials, Demand demand, Optional<Strin
                                     ? "authorizationEnabled"
                                     : "authenticationEnabled")
                             + "=true and without accessLogOnly");
+        }
+        if (demand == Demand.NOTHING
+                && stranger.isPresent()
+                && !(isOurs
+                        && WireJson.read(answer.bodyBytes(), Identity.class).mode()
+                                != AccessMode.OFF)) {
+            throw new Refusal(
+                    Code.FORBIDDEN,
+                    Reason.NOT_AUTHORIZED.text()
+                            + ClientAddresses.refusal(stranger.get(), "the gRPC gateway"));
         }
         return isOurs ? credentials : Credentials.NONE;
     }

@@ -1,8 +1,10 @@
 package io.apogeemq.console.frame;
 
+import io.apogeemq.common.access.IpAddress;
 import io.apogeemq.http.HttpError;
 import io.apogeemq.http.Request;
 import io.apogeemq.http.Response;
+import io.apogeemq.remoting.access.ClientAddresses;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -34,14 +36,17 @@ public final class Guard {
 
     private final Policy localPolicy;
     private final Set<String> hosts;
+    private final ClientAddresses clients;
 
     /**
      * Creates the guard of one server.
      *
      * @param localPolicy of requests that come straight from this machine
      * @param hosts the names under which the console is reached, besides localhost
+     * @param clients who may visit it without being a user
      */
-    public Guard(Policy localPolicy, Set<String> hosts) {
+    public Guard(Policy localPolicy, Set<String> hosts, ClientAddresses clients) {
+        this.clients = clients;
         this.localPolicy = localPolicy;
         this.hosts =
                 hosts.stream()
@@ -70,6 +75,14 @@ public final class Guard {
             throw new HttpError(
                     403,
                     "this request may come from another web site; a program that calls itself Mozilla must send JSON as application/json, or the header 'Sec-Fetch-Site: none'");
+        }
+    }
+
+    /** The same for a visitor of a cluster that knows no users, whom only the address tells from a stranger. */
+    public void requireClientAddress(Request request) {
+        IpAddress from = IpAddress.of(request.peer().getAddress());
+        if (!clients.contains(from)) {
+            throw new HttpError(403, ClientAddresses.refusal(from, "the console"));
         }
     }
 

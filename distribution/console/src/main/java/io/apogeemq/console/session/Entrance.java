@@ -122,6 +122,9 @@ public final class Entrance implements Handler, AutoCloseable {
                 () -> {
                     guard.check(request);
                     firstReview.join();
+                    if (!anonymous.standing().knowsUsers()) {
+                        guard.requireClientAddress(request);
+                    }
                     Optional<String> authorization = authorization(request);
                     return authorization.isPresent()
                             ? asProgram(request, BasicAuthorization.read(authorization.get()))

@@ -8,6 +8,7 @@ import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
 import io.apogeemq.console.frame.Visitor.Reach;
 import io.apogeemq.console.roster.Roster;
+import io.apogeemq.remoting.access.ClientAddresses;
 import io.apogeemq.remoting.protocol.guard.AccessMode;
 import io.apogeemq.remoting.protocol.guard.Identity;
 import java.util.Comparator;
@@ -53,6 +54,9 @@ record Standing(Map<String, Reply> replies, Reach reach) {
                     all.stream().collect(Collectors.toMap(Told::brokerName, Told::reply)),
                     all.stream().map(Told::reach).max(Comparator.naturalOrder()).orElse(Reach.ALL));
         } catch (MqException e) {
+            if (ClientAddresses.isRefusal(e.getMessage())) {
+                return new Standing(Map.of(NAME_SERVERS, Reply.OPEN), Reach.ALL);
+            }
             return Asked.isDenial(e)
                     ? new Standing(Map.of(NAME_SERVERS, Reply.REFUSED), Reach.OWN)
                     : UNKNOWN;
@@ -101,6 +105,9 @@ record Standing(Map<String, Reply> replies, Reach reach) {
             return new Told(
                     name, reply, hasAll ? Reach.ALL : told.isLimited() ? Reach.OWN : Reach.CLUSTER);
         } catch (BrokerRefusedException e) {
+            if (ClientAddresses.isRefusal(e.getMessage())) { // the pages then show that refusal
+                return new Told(name, Reply.OPEN, Reach.ALL);
+            }
             if (Asked.isDenial(e)) {
                 return new Told(name, Reply.REFUSED, Reach.OWN);
             }

@@ -57,11 +57,12 @@ class AccessDoctorTest {
     @TempDir Path home;
 
     @Test
-    void aBrokerOnANetworkIsOpenUntilAdminAddressesLimitIt() {
+    void aBrokerOnANetworkIsOpenWhileAdminAddressesHasAll() {
         try (var cluster = new ConsoleCluster(home, "bindAddress=0.0.0.0")) {
             examined(cluster.admin());
 
-            String address = cluster.startBroker("open", ON_NETWORK);
+            String address =
+                    cluster.startBroker("open", ON_NETWORK[0], ON_NETWORK[1], "adminAddresses=*");
             assertSays(found(cluster, Kind.OPEN_ACCESS), "Whoever reaches " + address);
 
             cluster.stopBroker("open");

@@ -69,12 +69,12 @@ class ScriptsIT {
 
         OsProcess namesrv = start(Map.of(), "sh", script("mqnamesrv"), "-c", config.toString());
 
-        awaitBoot(namesrv);
+        String access = namesrv.awaitLine(line -> line.contains("behind NAT"), "of access");
         assertEquals(
                 List.of(
                         "load config properties file OK, " + config,
-                        "The Name Server boot success. serializeType=JSON, address 0.0.0.0:"
-                                + port),
+                        "The Name Server boot success. serializeType=JSON, address 0.0.0.0:" + port,
+                        access),
                 namesrv.out());
         assertEquals(List.of(), namesrv.err());
     }
@@ -93,13 +93,14 @@ class ScriptsIT {
                         "-c",
                         config.toString());
 
-        awaitBoot(broker);
+        String access = broker.awaitLine(line -> line.contains("behind NAT"), "of access");
         assertEquals(
                 List.of(
                         "The broker[named, 127.0.0.1:"
                                 + port
                                 + "] boot success. serializeType=JSON and name server is"
-                                + " 127.0.0.1:9;127.0.0.1:10"),
+                                + " 127.0.0.1:9;127.0.0.1:10",
+                        access),
                 broker.out());
         assertEquals(List.of(), broker.err());
     }
@@ -401,7 +402,7 @@ class ScriptsIT {
         assertEquals(
                 List.of("The Controller Server boot success. serializeType=JSON", access),
                 controller.out());
-        assertTrue(access.contains("changes only from 127.0.0.0/8,"), access);
+        assertTrue(access.contains("this machine and private networks"), access);
         assertEquals(List.of(), controller.err());
         controller.terminate();
         assertExit(0, controller);

@@ -10,7 +10,7 @@ import java.util.List;
  * Body of the reply to GET_ACCESS_STATE (30120). Addresses are patterns, as they were written.
  *
  * @param authorizes whether the rules of users apply, beyond their signatures
- * @param adminAddresses empty: all
+ * @param adminAddresses empty, from a server of 0.9 or earlier: all
  * @param whiteAddresses from where everything passes without a signature
  * @param rulesProblem why the rules are older than their file; empty if they are not
  * @param refusals requests that were refused, or would have been, in the server's current role

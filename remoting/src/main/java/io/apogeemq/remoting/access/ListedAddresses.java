@@ -9,21 +9,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The setting {@code adminAddresses}. Loopback stands for the whole machine: a local tool dials the
- * address that the broker announces, and then comes from that address, which may be a public one.
+ * Addresses in which loopback stands for the whole machine: a local tool dials the address that the
+ * broker announces, and then comes from that address, which may be a public one.
  *
  * <p>Threads: immutable.
  */
-final class AdminAddresses {
+final class ListedAddresses {
+    private static final Set<IpAddress> OF_THIS_MACHINE = ofThisMachine();
+
     private final AddressSet listed;
     private final Set<IpAddress> own;
 
-    /** @param listed empty: all */
-    AdminAddresses(AddressSet listed) {
+    ListedAddresses(AddressSet listed) {
         this.listed = listed;
         this.own =
                 listed.contains(IpAddress.of(InetAddress.getLoopbackAddress()))
-                        ? ofThisMachine()
+                        ? OF_THIS_MACHINE
                         : Set.of();
     }
 
@@ -39,7 +40,8 @@ final class AdminAddresses {
         }
     }
 
+    /** Allocates nothing. */
     boolean contains(IpAddress address) {
-        return listed.isEmpty() || listed.contains(address) || own.contains(address);
+        return listed.contains(address) || own.contains(address);
     }
 }
