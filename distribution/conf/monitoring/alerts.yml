@@ -225,7 +225,25 @@ groups:
           summary: >-
             The disk of {{ $labels.dir }} at {{ $labels.instance }} is {{ $value | humanizePercentage }} full
           description: >-
-            With default settings, the oldest messages are deleted before they expire, consumed or not. Add space.
+            With default settings, read messages are deleted before they expire, and topics that add unread ones are refused. Add space.
+
+      - alert: ApogeeUnreadFillsDisk
+        expr: apogee_unread_room_bytes / clamp_min(-deriv(apogee_unread_room_bytes[30m]), 0.001) < 6 * 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.instance }} will refuse sends in {{ $value | humanizeDuration }}: unread messages of topic
+            {{ $labels.topic }}{{ with $labels.consumer_group }} in group {{ . }}{{ end }} hold its oldest log file
+          description: Let the group catch up, add space, or give the messages up with mqadmin freeDisk.
+
+      - alert: ApogeeTopicsRefused
+        expr: apogee_refused_topics > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The disk of {{ $labels.instance }} is short of space, so it refuses {{ $value }} topics
+          description: They add the most unread bytes. mqadmin doctor names them, and who holds the oldest log file.
 
       - alert: ApogeeDiskAbove90
         expr: 1 - apogee_volume_free_bytes / apogee_volume_size_bytes > 0.90

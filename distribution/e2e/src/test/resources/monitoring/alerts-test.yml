@@ -271,6 +271,27 @@ tests:
         eval_time: 20m
         exp_samples: [{labels: '{instance="bad"}', value: 1}]
 
+  - name: ApogeeUnreadFillsDisk
+    interval: 1m
+    input_series:
+      - {series: 'apogee_unread_room_bytes{instance="bad",topic="orders",consumer_group="billing"}', values: 300000-1000x30}
+      - {series: 'apogee_unread_room_bytes{instance="slow",topic="orders",consumer_group="billing"}', values: 900000-1000x30}
+      - {series: 'apogee_unread_room_bytes{instance="good",topic="orders",consumer_group="billing"}', values: 300000x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeUnreadFillsDisk", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - name: ApogeeTopicsRefused
+    interval: 1m
+    input_series:
+      - {series: 'apogee_refused_topics{instance="bad"}', values: 1x30}
+      - {series: 'apogee_refused_topics{instance="good"}', values: 0x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ApogeeTopicsRefused", alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
   - name: ApogeeDiskAbove90
     interval: 1m
     input_series:

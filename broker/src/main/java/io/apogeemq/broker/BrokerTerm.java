@@ -74,6 +74,7 @@ import io.apogeemq.broker.storage.LossFeature;
 import io.apogeemq.broker.storage.RetentionFeature;
 import io.apogeemq.broker.storage.StorageFeature;
 import io.apogeemq.broker.storage.backup.BackupFeature;
+import io.apogeemq.broker.storage.unread.UnreadFeature;
 import io.apogeemq.broker.subscription.SubscriptionFeature;
 import io.apogeemq.broker.topic.TopicFeature;
 import io.apogeemq.broker.transaction.TransactionFeature;
@@ -318,6 +319,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new FailoverFeature(host, election);
             new BackupFeature(host, follower.tables());
             new StorageFeature(host);
+            var unread = new UnreadFeature(core, archive, flow.disk());
             new VitalsFeature(host, process.vitals());
             new LossFeature(host, stats);
             new SalvageFeature(core, site, follower, changeAcks);
@@ -325,7 +327,9 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             new ReconfigureFeature(core, follower, stored, process.roles());
             new StatusFeature(core, delays, follower);
             var lag = new LagFeature(core, delays);
-            var inspect = new InspectFeature(core, flow, pulls, pops, lag, letters, subscriptions);
+            var inspect =
+                    new InspectFeature(
+                            core, flow, pulls, pops, lag, letters, subscriptions, unread);
 
             // Clients come last and leave first. Nothing below declares a request.
             host.onStart(store.lender()::close);
@@ -356,6 +360,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                     new MetricsFeature.Sources(
                             core,
                             archive,
+                            unread,
                             lag,
                             inspect,
                             delays,

@@ -258,7 +258,7 @@ class RetentionTest {
                 usual.cleanRatio(),
                 usual.forceRatio(),
                 0,
-                usual.isForced(),
+                RetentionConfig.Early.ALL,
                 usual.mostFilesPerRound(),
                 usual.pauseBetweenFiles(),
                 usual.reserveBytes());

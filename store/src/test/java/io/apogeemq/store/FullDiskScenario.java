@@ -88,7 +88,7 @@ final class FullDiskScenario {
                                         1,
                                         1,
                                         1,
-                                        false,
+                                        RetentionConfig.Early.NONE,
                                         1,
                                         Duration.ZERO,
                                         512 * 1024))

@@ -654,7 +654,7 @@ class RetentionTest {
                 usual.cleanRatio(),
                 usual.forceRatio(),
                 ratio,
-                usual.isForced(),
+                RetentionConfig.Early.ALL,
                 usual.mostFilesPerRound(),
                 usual.pauseBetweenFiles(),
                 usual.reserveBytes());

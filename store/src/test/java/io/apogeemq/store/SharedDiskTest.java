@@ -1,15 +1,20 @@
 package io.apogeemq.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.apogeemq.common.CapturedLog;
 import io.apogeemq.common.concurrent.ManualClock;
+import io.apogeemq.store.append.AppendOutcome;
 import io.apogeemq.store.dispatch.ArrivalListener;
+import io.apogeemq.store.file.LogHolders;
 import io.apogeemq.store.file.Neighbours;
 import io.apogeemq.store.file.StoreFiles;
 import io.apogeemq.store.flush.FlushConfig;
 import io.apogeemq.store.retention.DiskRoom;
+import io.apogeemq.store.retention.RetentionConfig;
+import io.apogeemq.store.retention.UnreadHold;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +22,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +40,7 @@ class SharedDiskTest {
     private final Map<String, StoreFiles> files = new HashMap<>();
     private MessageStore busy;
     private MessageStore quiet;
+    private Optional<UnreadHold.Shortage> shortage = Optional.empty();
 
     private void open(Map<String, Integer> disks) {
         open(disks, 60);
@@ -173,6 +181,57 @@ class SharedDiskTest {
                             .orElseThrow();
             assertTrue(line.endsWith("lastMessage=" + Instant.ofEpochMilli(storedAt)), line);
         }
+    }
+
+    @Test
+    void deletesWhatIsReadThoughTheOlderFileOfALargerStoreIsHeld() {
+        open(Map.of("busy", 1, "quiet", 1));
+        long unreadFrom = quiet.offsets().max() / 2;
+        keepUnread(unreadFrom);
+
+        roundsAt(86, 2);
+
+        assertTrue(quiet.offsets().min() > 0);
+        assertTrue(quiet.offsets().min() <= unreadFrom);
+        assertEquals(0, busy.offsets().min());
+    }
+
+    @Test
+    void aRefusalNamesWhoHoldsTheFileOfAnotherStoreAndLeavesThemRoom() {
+        open(Map.of("busy", 1, "quiet", 1));
+        keepUnread(0);
+        roundsAt(50, 1);
+        busy.retention().unread().heldBy(new LogHolders("group 'billing'", Set.of("host@7#1")));
+
+        roundsAt(92, 1);
+
+        assertTrue(
+                quiet.state().toString().contains("held by group 'billing'"),
+                quiet.state()::toString);
+        assertEquals(Set.of("host@7#1"), shortage.orElseThrow().holders().clientIds());
+        StoreFixture.append(quiet, "t", 0, "of a reader");
+        roundsAt(96, 1);
+        assertInstanceOf(
+                AppendOutcome.Refused.class, quiet.append(StoreFixture.message("t", 0, "late")));
+    }
+
+    /** Gives the master the default settings, and readers who stand at a physical offset. */
+    private void keepUnread(long from) {
+        quiet.retention().change(RetentionConfig.defaults());
+        quiet.retention()
+                .unread()
+                .ask(
+                        new UnreadHold.Readers() {
+                            @Override
+                            public UnreadHold.Unread look() {
+                                return new UnreadHold.Unread(from, LogHolders.NONE);
+                            }
+
+                            @Override
+                            public void onCheck(Optional<UnreadHold.Shortage> found) {
+                                shortage = found;
+                            }
+                        });
     }
 
     @Test

@@ -66,7 +66,7 @@ public final class StoreFixture {
                 Math.min(0.75, forceRatio),
                 forceRatio,
                 1.0,
-                true,
+                RetentionConfig.Early.ALL,
                 10,
                 Duration.ZERO,
                 64 * 1024);

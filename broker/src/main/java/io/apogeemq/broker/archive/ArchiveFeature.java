@@ -10,6 +10,7 @@ import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
 import io.apogeemq.broker.feature.Lasting;
 import io.apogeemq.common.concurrent.Loop;
+import io.apogeemq.common.topic.TopicConfig;
 import io.apogeemq.remoting.access.Permission;
 import io.apogeemq.remoting.protocol.admin.ArchiveStatus;
 import io.apogeemq.remoting.protocol.admin.StatusKeys;
@@ -118,7 +119,7 @@ public final class ArchiveFeature {
                         unarchived,
                         missing,
                         () -> writer.map(ArchiveWriter::isStuck).orElse(true));
-        store.retention().holds().add(ArchiveHold.NAME, hold::oldestNeeded, () -> {});
+        store.retention().holds().add(ArchiveHold.NAME, hold::oldestNeeded);
 
         var admin = new ArchiveAdmin(core, archive, unarchived, foreign, missing, upkeep);
         host.serve(GET_ARCHIVE_STATUS, admin::status, ArchiveAdmin.STATUS, ADMIN, MASTER);
@@ -226,5 +227,10 @@ public final class ArchiveFeature {
                 StatusKeys.ARCHIVE_FOREIGN_OBJECTS,
                 Long.toString(
                         foreign.found().stream().mapToLong(ArchiveStatus.Foreign::objects).sum()));
+    }
+
+    /** Whether the archive keeps a topic's messages, or their log files until it has them. */
+    public boolean isArchived(TopicConfig topic) {
+        return unarchived.isArchived(topic);
     }
 }

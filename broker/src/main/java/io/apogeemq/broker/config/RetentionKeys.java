@@ -3,18 +3,22 @@ package io.apogeemq.broker.config;
 import io.apogeemq.common.config.ConfigKey;
 import io.apogeemq.common.config.ConfigValues;
 import io.apogeemq.store.retention.RetentionConfig;
+import io.apogeemq.store.retention.RetentionConfig.Early;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Settings of message retention and disk usage, with RocketMQ's names and defaults. All can
- * change at run time.
+ * Settings of message retention and disk usage, with RocketMQ's names. All can change at run time.
  */
 public final class RetentionKeys {
     private static final int LAST_HOUR = 23;
+    private static final Map<String, Early> EARLY =
+            Map.of("", Early.READ, "true", Early.ALL, "false", Early.NONE);
 
     public static final ConfigKey FILE_RESERVED_TIME =
             ConfigKey.duration("fileReservedTime", TimeUnit.HOURS)
@@ -41,20 +45,18 @@ public final class RetentionKeys {
     public static final ConfigKey DISK_SPACE_CLEAN_FORCIBLY_RATIO =
             percent("diskSpaceCleanForciblyRatio", 85)
                     .means(
-                            "disk usage above which the oldest files are deleted even if not"
-                                    + " expired; at least 30")
+                            "disk usage above which files that nobody waits for are deleted before they expire, and the topics that add the most unread bytes are refused; at least 30")
                     .build();
     public static final ConfigKey DISK_SPACE_WARNING_LEVEL_RATIO =
             percent("diskSpaceWarningLevelRatio", 90)
                     .means("disk usage above which messages are rejected; at least 35")
                     .build();
     public static final ConfigKey CLEAN_FILE_FORCIBLY_ENABLE =
-            ConfigKey.bool("cleanFileForciblyEnable")
-                    .defaultsTo("true")
+            ConfigKey.string("cleanFileForciblyEnable")
+                    .checkedBy(RetentionKeys::problemWithForce)
                     .reloadable()
                     .means(
-                            "whether diskSpaceCleanForciblyRatio applies; false: only expired"
-                                    + " files are deleted")
+                            "true: above diskSpaceCleanForciblyRatio the oldest files are deleted even if they are unread; false: only expired files are deleted; empty: files go early once they are read")
                     .build();
     public static final ConfigKey CLEAN_RESOURCE_INTERVAL =
             ConfigKey.duration("cleanResourceInterval", TimeUnit.MILLISECONDS)
@@ -120,7 +122,7 @@ public final class RetentionKeys {
                 ratio(values, DISK_MAX_USED_SPACE_RATIO, 10, 95),
                 ratio(values, DISK_SPACE_CLEAN_FORCIBLY_RATIO, 30, 100),
                 ratio(values, DISK_SPACE_WARNING_LEVEL_RATIO, 35, 100),
-                values.bool(CLEAN_FILE_FORCIBLY_ENABLE),
+                EARLY.get(values.text(CLEAN_FILE_FORCIBLY_ENABLE).toLowerCase(Locale.ROOT)),
                 values.intOf(DELETE_FILE_BATCH_MAX),
                 values.duration(DELETE_COMMIT_LOG_FILES_INTERVAL),
                 (int) values.bytes(DISK_SPACE_RESERVE));
@@ -140,6 +142,12 @@ public final class RetentionKeys {
             }
         }
         return hours;
+    }
+
+    private static Optional<String> problemWithForce(String text) {
+        return EARLY.containsKey(text.toLowerCase(Locale.ROOT))
+                ? Optional.empty()
+                : Optional.of("true or false, or left out");
     }
 
     private static Optional<String> problemWithHours(String text) {

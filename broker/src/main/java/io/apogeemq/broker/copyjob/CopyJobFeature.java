@@ -57,8 +57,7 @@ public final class CopyJobFeature {
                         () ->
                                 Math.min(
                                         jobs.oldestNeeded(store, brokerName),
-                                        holds.oldestNeeded(store)),
-                        () -> {});
+                                        holds.oldestNeeded(store)));
 
         var targets =
                 new RedriveTargets(

@@ -85,12 +85,12 @@ public final class Inflow extends Traffic {
     }
 
     @Override
-    long messages() {
+    public long messages() {
         return totalBelow(COMMITS, Histogram::count);
     }
 
     @Override
-    long bytes() {
+    public long bytes() {
         return totalBelow(COMMITS, Histogram::sum);
     }
 

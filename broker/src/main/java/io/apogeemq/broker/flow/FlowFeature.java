@@ -30,6 +30,7 @@ public final class FlowFeature {
     private final StateJournal journal;
     private final TopicGates gates;
     private final ReadQuotas reads;
+    private final DiskRefusals disk;
     private final WaitingSends waiting =
             new WaitingSends(Math.min(MAX_WAITING_BYTES, KeptRequest.budgetBytes()));
     private volatile BooleanSupplier awaitsDisk = () -> false;
@@ -41,6 +42,7 @@ public final class FlowFeature {
         this.stats = core.stats();
         this.journal = core.state().journal();
         this.gates = new TopicGates(core.topics().configs(), host.clock());
+        this.disk = new DiskRefusals(host.store(), core.groups().producers());
         this.reads = new ReadQuotas(core.groups().configs(), host.clock());
         // Nothing changes the tables while features are built.
         if (host.isMaster()) {
@@ -109,6 +111,10 @@ public final class FlowFeature {
     /** Whether so much of the log is unflushed that sends have to wait. */
     public boolean sendsAwaitDisk() {
         return awaitsDisk.getAsBoolean();
+    }
+
+    public DiskRefusals disk() {
+        return disk;
     }
 
     public ReadQuotas reads() {

@@ -175,6 +175,16 @@ enum Metric {
             GAUGE,
             "",
             "0 if a master's disk is full or has failed, otherwise 1."),
+    UNREAD_ROOM(
+            "apogee_unread_room_bytes",
+            GAUGE,
+            "topic consumer_group",
+            "Bytes that the log can take before sends are refused, unless this group reads on. It has the oldest unread message. Missing while only the newest log file has unread messages."),
+    REFUSED_TOPICS(
+            "apogee_refused_topics",
+            GAUGE,
+            "",
+            "Topics that a master refuses because its disk is short of space, and they add the most unread bytes."),
 
     LOG_REPAIRS(
             "apogee_log_repairs_total",

@@ -16,6 +16,7 @@ import io.apogeemq.broker.registration.RegistrationFeature;
 import io.apogeemq.broker.replication.FollowerFeature;
 import io.apogeemq.broker.retry.deadletter.LetterTable;
 import io.apogeemq.broker.standby.StandbyFeature;
+import io.apogeemq.broker.storage.unread.UnreadFeature;
 import io.apogeemq.broker.transaction.TransactionFeature;
 import io.apogeemq.common.config.ConfigValues;
 import java.io.UncheckedIOException;
@@ -34,6 +35,7 @@ public final class MetricsFeature {
     public record Sources(
             Core core,
             ArchiveFeature archive,
+            UnreadFeature unread,
             LagFeature lag,
             InspectFeature inspect,
             DelayFeature delays,
@@ -117,6 +119,7 @@ public final class MetricsFeature {
             var store = new StoreMetrics(host, scrape);
             store.addLog();
             store.addArchive(sources.archive);
+            store.addUnread(sources.unread);
             sources.delays
                     .timers()
                     .ifPresent(it -> store.addTimers(it, sources.core().topics().configs()));

@@ -1,16 +1,20 @@
 package io.apogeemq.broker.metrics;
 
 import io.apogeemq.broker.archive.ArchiveFeature;
+import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.delay.TimerStats;
 import io.apogeemq.broker.delay.Timers;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.storage.unread.UnreadFeature;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.remoting.protocol.inspect.LogHolder;
 import io.apogeemq.store.LogOffsets;
 import io.apogeemq.store.MessageStore;
 import io.apogeemq.store.StoreState;
 import io.apogeemq.store.repair.Repairer;
 import io.apogeemq.store.retention.DiskUsage;
+import io.apogeemq.store.retention.RetentionConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.TreeMap;
@@ -60,6 +64,23 @@ final class StoreMetrics {
     private void add(DiskUsage disk) {
         scrape.add(Metric.VOLUME_FREE, (double) disk.usableBytes(), disk.path().toString());
         scrape.add(Metric.VOLUME_SIZE, (double) disk.totalBytes(), disk.path().toString());
+    }
+
+    void addUnread(UnreadFeature unread) {
+        if (!host.isMaster()
+                || RetentionKeys.read(host.live().values()).early() != RetentionConfig.Early.READ) {
+            return;
+        }
+        scrape.add(Metric.REFUSED_TOPICS, (double) unread.refusedTopics().size());
+        LogHolder holder = unread.oldestHolder().orElse(null);
+        try {
+            if (holder != null) {
+                long room = store.retention().bytesToLimit() + holder.bytesBefore();
+                scrape.add(Metric.UNREAD_ROOM, (double) room, holder.topic(), holder.group());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     void addArchive(ArchiveFeature archive) {

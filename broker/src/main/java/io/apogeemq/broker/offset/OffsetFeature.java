@@ -62,6 +62,7 @@ public final class OffsetFeature {
     private final MessageStore store;
     private final ConsumerOffsets committed;
     private final Progress progress;
+    private final OffsetReset reset;
     private final OffsetTable table;
     private final LogTruncation truncation;
     private final ClientOffsets clients;
@@ -137,7 +138,8 @@ public final class OffsetFeature {
                         (group, withOffsets) ->
                                 withOffsets ? List.of(OffsetRow.removalOfGroup(group)) : List.of());
         serveProgress(host, topics);
-        serveResets(host, state, topics, groups, notes);
+        reset = new OffsetReset(host, state, groups, this, notes, topics.light()::findStored);
+        serveResets(host);
     }
 
     private void serveProgress(FeatureHost host, TopicFeature topics) {
@@ -168,13 +170,7 @@ public final class OffsetFeature {
                 QUERY_CONSUME_QUEUE, queues::entries, Permission.topic(SUB, GET), ADMIN, ANY_ROLE);
     }
 
-    private void serveResets(
-            FeatureHost host,
-            StateFeature state,
-            TopicFeature topics,
-            GroupFeature groups,
-            DeliveryNotes notes) {
-        var reset = new OffsetReset(host, state, groups, this, notes, topics.light()::findStored);
+    private void serveResets(FeatureHost host) {
         Permission toMove =
                 Permission.group("group", UPDATE).and(Permission.topic(SUB, GET, UPDATE));
         host.serve(INVOKE_BROKER_TO_RESET_OFFSET, reset::reset, toMove, ADMIN, MASTER);
@@ -243,6 +239,10 @@ public final class OffsetFeature {
 
     public Progress progress() {
         return progress;
+    }
+
+    public OffsetReset resets() {
+        return reset;
     }
 
     public ReaderRules readerRules() {

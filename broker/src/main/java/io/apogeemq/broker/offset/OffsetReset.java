@@ -120,6 +120,25 @@ public final class OffsetReset {
         show(planClone(request), reply);
     }
 
+    /** Moves a group forward in any of its queues, also light ones. The caller has the change confirmed. */
+    public void skipTo(String group, Map<MessageQueue, Long> targets, Reply reply) {
+        ResetPlan plan = new ResetPlan(progress, group, false);
+        targets.forEach((queue, target) -> plan.move(queue, target, true));
+        journal.change(
+                () ->
+                        plan.targets().entrySet().stream()
+                                .filter(it -> topics.apply(it.getKey()).isPresent())
+                                .flatMap(
+                                        it ->
+                                                progress
+                                                        .of(group, it.getKey())
+                                                        .moveTo(it.getValue())
+                                                        .stream())
+                                .toList());
+        plan.moves().forEach(move -> note(group, move, reply));
+        plan.targets().keySet().forEach(topic -> wakePulls.accept(group, topic));
+    }
+
     private ResetPlan planReset(RemotingCommand request) {
         var header = request.fields().as(ResetOffsetRequestHeader.class);
         TopicConfig topic = requireTopic(header.topic());

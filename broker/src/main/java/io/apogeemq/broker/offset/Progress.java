@@ -133,7 +133,12 @@ public final class Progress {
             unread(group, config)
                     .forEach(it -> own.add(new Place(group, topic, it.queueId(), it.fromOffset())));
         }
-        return Stream.concat(own.stream(), kept(it -> it.placesIn(topic)));
+        return Stream.concat(own.stream(), placesBeside(topic));
+    }
+
+    /** Those of {@link #placesIn} that no offset in the topic's own queues tells. */
+    public Stream<Place> placesBeside(String topic) {
+        return kept(it -> it.placesIn(topic));
     }
 
     /** The part of each of a topic's own queues that a group has yet to consume; all of a queue without an offset. */

@@ -14,6 +14,7 @@ import io.apogeemq.remoting.access.Sight;
 import io.apogeemq.remoting.command.CommandHeader;
 import io.apogeemq.remoting.command.RemotingCommand;
 import io.apogeemq.remoting.json.JsonBody;
+import io.apogeemq.remoting.json.JsonObject;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.protocol.DataVersion;
 import io.apogeemq.remoting.protocol.backup.BackupTables;
@@ -25,8 +26,10 @@ import io.apogeemq.remoting.protocol.replica.TableVersions;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.store.LogOffsets;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.file.LogHolders;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -44,6 +47,9 @@ import java.util.function.Supplier;
  * <p>Threads: the replication and admin executors.
  */
 public final class MasterTables {
+
+    private static final String HELD_BY = "logHeldBy";
+    private static final String READERS = "logReaders";
     private final MessageStore store;
     private final TopicConfigs topics;
     private final GroupConfigs groups;
@@ -84,6 +90,15 @@ public final class MasterTables {
         }
     }
 
+    /** Who holds the master's oldest file, by its {@link #document}. The disk of a slave may have other masters. */
+    static LogHolders holdersIn(JsonObject document) {
+        return document.has(HELD_BY)
+                ? new LogHolders(
+                        document.requireString(HELD_BY),
+                        Set.copyOf(document.arrayOrEmpty(READERS).toStrings()))
+                : LogHolders.NONE;
+    }
+
     private JsonBody document(boolean withTables) {
         Optional<JsonBody> tables = withTables ? Optional.of(journal.snapshot()) : Optional.empty();
         DelayOffsetTable delays = delayOffsets.get();
@@ -103,9 +118,14 @@ public final class MasterTables {
                         Optional.of(delays),
                         delivered);
         OptionalLong cut = new RecentCut(store).find();
+        LogHolders holders = store.retention().unread().holders();
         return out -> {
             out.beginObject().member("progress", progress);
             cut.ifPresent(it -> out.member(RecentCut.NAME, it));
+            if (!holders.names().isEmpty()) {
+                out.member(HELD_BY, holders.names())
+                        .strings(READERS, List.copyOf(holders.clientIds()));
+            }
             tables.ifPresent(all -> out.member("tables", all));
             out.endObject();
         };

@@ -24,6 +24,7 @@ import io.apogeemq.remoting.protocol.offset.DelayOffsetTable;
 import io.apogeemq.remoting.protocol.replica.ReplicaTables;
 import io.apogeemq.remoting.protocol.replica.TableVersions;
 import io.apogeemq.store.MessageStore;
+import io.apogeemq.store.file.LogHolders;
 import io.apogeemq.store.replica.NextOffset;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -236,6 +237,9 @@ public final class TableCopies implements AutoCloseable {
                         ? StateTransfer.fetch(link.calls(TIMEOUT), link.master().address(), isFirst)
                         : Optional.empty();
         hasMasterJournal = state.isPresent();
+        store.retention()
+                .unread()
+                .heldBy(state.map(MasterTables::holdersIn).orElse(LogHolders.NONE));
         state.filter(it -> it.has(RecentCut.NAME))
                 .ifPresent(it -> noteCut(it.requireLong(RecentCut.NAME)));
         return hasMasterJournal

@@ -3,6 +3,7 @@ package io.apogeemq.broker.send;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.counters.BrokerStats;
 import io.apogeemq.broker.counters.MessageType;
+import io.apogeemq.broker.flow.DiskRefusals;
 import io.apogeemq.broker.group.ProducerGroups;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.topic.TopicName;
@@ -33,8 +34,10 @@ final class Appends {
     private final BrokerStats stats;
     private final ProducerGroups producers;
     private final OpenTransactions transactions;
+    private final DiskRefusals disk;
 
-    Appends(Core core, OpenTransactions transactions) {
+    Appends(Core core, OpenTransactions transactions, DiskRefusals disk) {
+        this.disk = disk;
         this.store = core.host().store();
         this.topics = core.topics().configs();
         this.stats = core.stats().counters();
@@ -54,7 +57,13 @@ final class Appends {
         }
     }
 
+    /** A repeat needs none, since it is stored already. */
+    void requireRoom(Send send) {
+        disk.requireRoom(send.topic.topicName(), send.request, send.reply);
+    }
+
     private void appendOne(Send send) {
+        requireRoom(send);
         AppendReceipt receipt = send.receipt;
         if (send.staging != null) {
             send.staging.run();
@@ -121,6 +130,7 @@ final class Appends {
     }
 
     private void appendBatch(Send send, BatchAppendRequest batch) {
+        requireRoom(send);
         BatchOutcome outcome =
                 send.thread == Send.On.IO ? store.stageBatch(batch) : store.appendBatch(batch);
         if (outcome instanceof BatchOutcome.Refused refusal) {

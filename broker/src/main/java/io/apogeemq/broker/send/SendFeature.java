@@ -14,6 +14,7 @@ import io.apogeemq.broker.config.BrokerConfigKeys;
 import io.apogeemq.broker.config.BrokerIdentity;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.feature.FeatureHost;
+import io.apogeemq.broker.flow.DiskRefusals;
 import io.apogeemq.broker.flow.FlowFeature;
 import io.apogeemq.broker.send.dedup.Deduplicator;
 import io.apogeemq.broker.send.dedup.NamedCopies;
@@ -45,7 +46,16 @@ public final class SendFeature {
         requesters = new Requesters(core.groups().producers());
         host.onDisconnect(requesters::connectionClosed);
         var deduplicator = needs.map(it -> newDeduplicator(core, it));
-        var sends = needs.map(it -> newSends(core, config, it, requesters, deduplicator.get()));
+        var sends =
+                needs.map(
+                        it ->
+                                newSends(
+                                        core,
+                                        config,
+                                        it,
+                                        requesters,
+                                        deduplicator.get(),
+                                        flow.disk()));
         var admitted =
                 sends.map(
                         it ->
@@ -85,7 +95,8 @@ public final class SendFeature {
             Supplier<SendConfig> config,
             Needs needs,
             Requesters requesters,
-            Deduplicator deduplicator) {
+            Deduplicator deduplicator,
+            DiskRefusals disk) {
         FeatureHost host = core.host();
         var namedCopies = new NamedCopies(host.store(), needs.transactions::isFresh);
         var repeats = new Repeats(deduplicator, namedCopies);
@@ -104,7 +115,7 @@ public final class SendFeature {
                         receipts,
                         new BatchedWaits(startTimes, host.clock())),
                 repeats,
-                new Appends(core, needs.transactions),
+                new Appends(core, needs.transactions, disk),
                 receipts,
                 sendOfEachThread(host, config.get(), deduplicator));
     }

@@ -1,5 +1,6 @@
 package io.apogeemq.broker.subscription;
 
+import io.apogeemq.broker.config.RetentionKeys;
 import io.apogeemq.broker.core.Core;
 import io.apogeemq.broker.delay.DelayFeature;
 import io.apogeemq.broker.feature.FeatureHost;
@@ -92,7 +93,7 @@ public final class SubscriptionFeature {
         host.every(INTERVAL, "set-aside", this::takeTurn, host.admin());
     }
 
-    /** A disk that is too full for dead letters must get its files back, as with any backlog. */
+    /** A disk that is too full for dead letters gets its files back if that is so for any backlog. */
     private void holdLog(AsideProgress progress, Settler settler) {
         LogHolds holds = core.host().store().retention().holds();
         holds.add(
@@ -100,7 +101,11 @@ public final class SubscriptionFeature {
                 () ->
                         Math.max(
                                 progress.oldestNeeded(),
-                                settler.isRefused() ? holds.wantedBelow() : 0),
+                                settler.isRefused()
+                                                && RetentionKeys.read(core.host().live().values())
+                                                        .isForced()
+                                        ? holds.wantedBelow()
+                                        : 0),
                 () -> {});
     }
 

@@ -41,6 +41,10 @@ public final class SystemTopics {
         return names.contains(topic) || TopicName.isSystem(topic);
     }
 
+    public boolean isOfTraces(String topic) {
+        return topic.equals(TopicName.TRACE) || topic.equals(rules.traceTopic());
+    }
+
     /** All reserved names, whether or not the topic exists. */
     public Set<String> names() {
         return names;

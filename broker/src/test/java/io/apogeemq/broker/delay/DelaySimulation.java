@@ -126,7 +126,7 @@ final class DelaySimulation {
                                         seed % 2 == 0 ? 0.9 : 0, // 0: waiting messages are carried
                                         0.95,
                                         0.99,
-                                        false,
+                                        RetentionConfig.Early.NONE,
                                         3,
                                         Duration.ofMillis(10),
                                         700))

@@ -68,7 +68,17 @@ class PowerCutConsumersTest {
 
     private static RetentionConfig keepEverything() {
         Duration hour = Duration.ofHours(1);
-        return new RetentionConfig(hour, Set.of(), hour, 0.9, 0.9, 0.9, false, 1, Duration.ZERO, 0);
+        return new RetentionConfig(
+                hour,
+                Set.of(),
+                hour,
+                0.9,
+                0.9,
+                0.9,
+                RetentionConfig.Early.NONE,
+                1,
+                Duration.ZERO,
+                0);
     }
 
     @ParameterizedTest

@@ -157,7 +157,7 @@ class TransactionCrashTest {
                                     0.9,
                                     0.9,
                                     0.9,
-                                    false,
+                                    RetentionConfig.Early.NONE,
                                     1,
                                     Duration.ZERO,
                                     0))

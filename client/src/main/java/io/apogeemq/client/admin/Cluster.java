@@ -19,6 +19,8 @@ import io.apogeemq.remoting.protocol.admin.ViewBrokerStatsDataRequestHeader;
 import io.apogeemq.remoting.protocol.group.ConnectedProducer;
 import io.apogeemq.remoting.protocol.group.ProducerTable;
 import io.apogeemq.remoting.protocol.guard.OnlyVisible;
+import io.apogeemq.remoting.protocol.inspect.FreeDiskOrder;
+import io.apogeemq.remoting.protocol.inspect.FreeDiskPlan;
 import io.apogeemq.remoting.protocol.namesrv.ClusterInfo;
 import io.apogeemq.remoting.protocol.namesrv.KvTable;
 import io.apogeemq.remoting.protocol.replica.BrokerEpochs;
@@ -253,6 +255,23 @@ public final class Cluster {
                 "deletion of expired log files of broker '" + brokerAddress + "'",
                 brokerAddress,
                 RequestCode.DELETE_EXPIRED_COMMITLOG);
+    }
+
+    /** What {@link #freeDisk} would do. An order without names lists all who hold log files. */
+    public FreeDiskPlan previewFreeDisk(String masterAddress, FreeDiskOrder order) {
+        return freeDisk(masterAddress, RequestCode.PREVIEW_FREE_DISK, order);
+    }
+
+    /** Gives up unread messages for good. Doesn't wait until their files are deleted. */
+    public FreeDiskPlan freeDisk(String masterAddress, FreeDiskOrder order) {
+        return freeDisk(masterAddress, RequestCode.FREE_DISK, order);
+    }
+
+    private FreeDiskPlan freeDisk(String address, int code, FreeDiskOrder order) {
+        String what = "the holders of the log of broker '" + address + "'";
+        return WireJson.read(
+                calls.ask(what, address, code, CommandHeader.EMPTY, order.toJson()).body(),
+                FreeDiskPlan.class);
     }
 
     /** Makes a broker delete queue files without messages. Doesn't wait for completion. */

@@ -32,6 +32,7 @@ enum RequestKind {
                     RequestCode.GET_SYSTEM_TOPIC_LIST_FROM_BROKER,
                     RequestCode.GET_TOPIC_CONFIG,
                     RequestCode.PREVIEW_CLONE_OFFSET,
+                    RequestCode.PREVIEW_FREE_DISK,
                     RequestCode.PREVIEW_RESET_OFFSET ->
                     SHARED_READ;
             case RequestCode.AUTH_CREATE_ACL,
@@ -57,6 +58,7 @@ enum RequestKind {
                     SHARED_SETTING;
             case RequestCode.CLONE_GROUP_OFFSET,
                     RequestCode.DISMISS_DEAD_LETTERS,
+                    RequestCode.FREE_DISK,
                     RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
                     RequestCode.SKIP_MESSAGE ->
                     SHARED_STEP;

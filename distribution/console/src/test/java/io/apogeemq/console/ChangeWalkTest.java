@@ -89,6 +89,7 @@ class ChangeWalkTest {
             backup -d HOME/backups
             acknowledgeLoss -c DefaultCluster
             salvage
+            freeDisk -g nobody --dropUnconsumed
             deleteExpiredCommitLog
             cleanExpiredCQ
             cleanUnusedTopic

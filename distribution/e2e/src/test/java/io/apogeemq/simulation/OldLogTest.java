@@ -75,7 +75,7 @@ class OldLogTest {
             BenchmarkTest CHECKPOINT_TOPIC OFFSET_MOVED_EVENT SELF_TEST_TOPIC TBW102 RMQ_SYS_TRACE_TOPIC
             RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC RMQ_SYS_ROCKSDB_TRANS_OP_HALF_TOPIC TRANS_CHECK_MAX_TIME_TOPIC
             broadcast-clients broadcasting-groups consume-modes copyHolds different-subscriptions
-            foreignObjects growth-plans set-aside sites standby topic-deletions users
+            foreignObjects growth-plans released set-aside sites standby topic-deletions users
             """
                             .split("\\s+"));
 

@@ -794,6 +794,12 @@ public final class RequestCode {
     /** Admin tool to broker: its clock, its disk, and the groups that are in trouble. */
     public static final int INSPECT_BROKER = 30_086;
 
+    /** Admin tool to master: give up the unread messages of some topics or groups, and delete the files that only they held. */
+    public static final int FREE_DISK = 30_090;
+
+    /** Admin tool to master: what that would free, and who else holds those files. */
+    public static final int PREVIEW_FREE_DISK = 30_091;
+
     /**
      * Admin tool to name server: the broker names that have lost their last member.
      *

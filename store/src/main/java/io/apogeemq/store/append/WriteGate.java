@@ -60,9 +60,16 @@ public final class WriteGate {
     private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
     private final ReadWriteLock growth = new ReentrantReadWriteLock(); // read: the log grows
     private volatile long lentBelow; // written by: retention
+    private volatile boolean isAjar; // the same
 
     public boolean isOpen() {
-        return state.get().why() == null;
+        State now = state.get();
+        return now.why() == null || (isAjar && now.notMaster() == null && now.hasSpaceForCopies());
+    }
+
+    /** Leaves the refusals of a pause to the store's user, which lets some senders pass. {@link #closed} still has the reason. */
+    public void leaveAjar(boolean ajar) {
+        isAjar = ajar;
     }
 
     /**

@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The other stores of a process, as one store sees them. They divide buffers and preallocated space, and
@@ -22,6 +24,9 @@ public final class Neighbours {
     /** A replica's file goes only after its master's, and that master may have room, or be down. */
     private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
 
+    /** A master that is short of space too has deleted its file by then, unless somebody holds that. */
+    private static final long TURN_NANOS = Duration.ofSeconds(3).toNanos();
+
     /** Stores that take turns have caught up with a burst by then. */
     private static final long STUCK_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -36,6 +41,7 @@ public final class Neighbours {
     private volatile long oldestMillis = NOT_OPEN;
     private volatile long logBytes;
     private volatile long freeingBytes;
+    private volatile LogHolders holders = LogHolders.NONE;
 
     /** The stores of one process. They may come and go. Safe for any thread. */
     public static final class Group {
@@ -110,6 +116,38 @@ public final class Neighbours {
         freeingBytes = bytes;
     }
 
+    /** Tells the others who holds this store's oldest file. */
+    public void publishHolders(LogHolders found) {
+        holders = found;
+    }
+
+    /** Those of all stores on the disk, the largest log first. */
+    public LogHolders holders() {
+        List<Map.Entry<Long, LogHolders>> all =
+                Stream.concat(Stream.of(this), onSameDisk.stream())
+                        .map(it -> Map.entry(-it.logBytes, it.holders))
+                        .sorted(Map.Entry.comparingByKey())
+                        .toList();
+        return new LogHolders(
+                all.stream()
+                        .map(it -> it.getValue().names())
+                        .filter(it -> !it.isEmpty())
+                        .collect(Collectors.joining(", ")),
+                all.stream()
+                        .flatMap(it -> it.getValue().clientIds().stream())
+                        .collect(Collectors.toSet()));
+    }
+
+    /** Whether this store has less than half of an equal share of the logs on its disk. */
+    public boolean isSmall() {
+        return logBytes < smallBelow();
+    }
+
+    private long smallBelow() {
+        long allBytes = logBytes + onSameDisk.stream().mapToLong(it -> it.logBytes).sum();
+        return allBytes / (onSameDisk.size() + 1) / 2;
+    }
+
     /** The space that the deleted files of the others are about to give back. */
     public long freeingBytes() {
         return onSameDisk.stream().mapToLong(it -> it.freeingBytes).sum();
@@ -124,8 +162,7 @@ public final class Neighbours {
      */
     public boolean goFirst(boolean isUrgent, long nowNanos) {
         waits.keySet().retainAll(onSameDisk);
-        long allBytes = logBytes + onSameDisk.stream().mapToLong(it -> it.logBytes).sum();
-        long smallBelow = allBytes / (onSameDisk.size() + 1) / 2;
+        long smallBelow = smallBelow();
         boolean isAwaited = logBytes < smallBelow;
         for (Neighbours other : onSameDisk) {
             long millis = other.oldestMillis;
@@ -139,13 +176,31 @@ public final class Neighbours {
         return isAwaited;
     }
 
-    /** Whether a shared disk has been that full for a while. Call at each check. */
+    /** As {@link #goFirst}, for a file that is read. The file of another store may be held, so it gets only a moment. */
+    public boolean goFirstBriefly(long nowNanos) {
+        waits.keySet().retainAll(onSameDisk);
+        long smallBelow = smallBelow();
+        boolean isAwaited = false;
+        for (Neighbours other : onSameDisk) {
+            long millis = other.oldestMillis;
+            boolean isFirst =
+                    logBytes < smallBelow
+                            || (millis < oldestMillis && other.logBytes >= smallBelow);
+            isAwaited |=
+                    isFirst
+                            && millis != NO_FILE
+                            && waitedNanos(other, millis, nowNanos) < TURN_NANOS;
+        }
+        return isAwaited;
+    }
+
+    /** Whether the disk has been that full for a while. Call at each check. */
     public boolean isStuck(boolean isUrgent, long nowNanos) {
         if (!isUrgent || !wasUrgent) {
             calmNanos = nowNanos;
         }
         wasUrgent = isUrgent;
-        return shareTheDisk() && nowNanos - calmNanos >= STUCK_NANOS;
+        return nowNanos - calmNanos >= STUCK_NANOS;
     }
 
     private long waitedNanos(Neighbours other, long fileMillis, long nowNanos) {

@@ -7,7 +7,7 @@ public enum DiskRoom {
     TIGHT,
     /** A master would delete unexpired files, or refuse messages. */
     SHORT,
-    /** Short for a while, on a shared disk whose oldest file may be up to a master elsewhere. */
+    /** Short for a while: the oldest file is held, or up to a master elsewhere. */
     STUCK;
 
     /** Keeps members with nearly equal disks from handing over to each other again and again. */

@@ -71,10 +71,20 @@ public final class DiskSpaceGuard {
      * Refuses or accepts messages according to the disk usage.
      *
      * @param heldBy what keeps old files from being deleted; may be empty
+     * @param hasReaders whether some of that are connected consumers, for whose sends there is a little more room
      */
-    void judge(DiskUsage logDisk, DiskUsage rootDisk, RetentionConfig config, String heldBy) {
+    void judge(
+            DiskUsage logDisk,
+            DiskUsage rootDisk,
+            RetentionConfig config,
+            String heldBy,
+            boolean hasReaders) {
         lock.lock();
         try {
+            gate.leaveAjar(
+                    hasReaders
+                            && Math.max(logDisk.usedRatio(), rootDisk.usedRatio())
+                                    <= config.readersRatio());
             Optional<String> problem = problem(logDisk, rootDisk, config);
             if (problem.isPresent()) {
                 String cause = heldBy.isEmpty() ? "" : "; the oldest files are held by " + heldBy;
@@ -152,9 +162,11 @@ public final class DiskSpaceGuard {
 
     private static String fullText(DiskUsage disk, RetentionConfig config) {
         String next =
-                config.isForced()
-                        ? "the oldest log files are deleted until it is below"
-                        : "free space there, or lower fileReservedTime, until it is below";
+                switch (config.early()) {
+                    case ALL -> "the oldest log files are deleted until it is below";
+                    case NONE -> "free space there, or lower fileReservedTime, until it is below";
+                    case READ -> RetentionConfig.REMEDY + " until it is below";
+                };
         return "the disk of '"
                 + disk.path()
                 + "' is "

@@ -24,7 +24,7 @@ public record DiskUsage(Path path, long totalBytes, long usableBytes) {
     }
 
     /** The used share as a whole percentage. */
-    String percentText() {
+    public String percentText() {
         return Math.round(usedRatio() * 100) + " %";
     }
 

@@ -4,6 +4,7 @@ import io.apogeemq.common.concurrent.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -20,6 +21,7 @@ import java.util.stream.Collectors;
  */
 public final class LogHolds {
     private static final long NOTHING = Long.MAX_VALUE;
+    private static final Runnable NO_CARRIER = () -> {};
     private static final long PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
 
     private final LongSupplier logEnd;
@@ -31,6 +33,7 @@ public final class LogHolds {
     private volatile long carryBelow; // written by: retention
     private volatile long dueEnd; // written by: retention
     private volatile String blockers = ""; // written by: retention
+    private volatile Map<String, Long> immovable = Map.of(); // written by: retention
 
     // confined to retention
     private long keptFrom = NOTHING;
@@ -60,6 +63,16 @@ public final class LogHolds {
      */
     public void add(String name, LongSupplier oldestNeeded, Runnable wake) {
         holders.put(name, new Holder(name, oldestNeeded, wake));
+    }
+
+    /** The same for messages that can't be carried forward. */
+    public void add(String name, LongSupplier oldestNeeded) {
+        add(name, oldestNeeded, NO_CARRIER);
+    }
+
+    /** The oldest message of each such holder, as of the last check. */
+    public Map<String, Long> immovable() {
+        return immovable;
     }
 
     void removeAll() {
@@ -94,9 +107,15 @@ public final class LogHolds {
     /** Start of what must stay. A message stays until a crash can't take its copy any more. */
     long keptFrom() {
         long oldest = NOTHING;
+        Map<String, Long> staying = new TreeMap<>();
         for (Holder holder : holders.values()) {
-            oldest = Math.min(oldest, holder.oldestNeeded.getAsLong());
+            long needed = holder.oldestNeeded.getAsLong();
+            oldest = Math.min(oldest, needed);
+            if (holder.wake == NO_CARRIER) {
+                staying.put(holder.name, needed);
+            }
         }
+        immovable = staying;
         Release now = new Release(oldest, logEnd.getAsLong());
         long safe = safeBelow.getAsLong();
         if (pending.copiesEnd <= safe) {

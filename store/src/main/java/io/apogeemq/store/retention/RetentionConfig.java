@@ -12,9 +12,9 @@ import java.util.Set;
  * @param deleteHours hours of the day, 0 to 23, in which expired files are deleted
  * @param interval time between two checks
  * @param cleanRatio disk usage, 0 to 1, above which expired files are deleted at any hour
- * @param forceRatio disk usage above which the oldest files are deleted even if not expired
+ * @param forceRatio disk usage above which files are deleted before they expire
  * @param refuseRatio disk usage above which messages are refused
- * @param isForced whether {@code forceRatio} applies
+ * @param early which files those are
  * @param mostFilesPerRound maximum number of files deleted in one round
  * @param pauseBetweenFiles pause after each deleted file, because deletion keeps the disk busy
  * @param reserveBytes space reserved for small files; 0: none
@@ -26,12 +26,25 @@ public record RetentionConfig(
         double cleanRatio,
         double forceRatio,
         double refuseRatio,
-        boolean isForced,
+        Early early,
         int mostFilesPerRound,
         Duration pauseBetweenFiles,
         int reserveBytes) {
 
+    /** What helps when unread messages fill a disk, for a refused sender. */
+    public static final String REMEDY =
+            "let the groups catch up, add space, or give unread messages up ('mqadmin freeDisk'; cleanFileForciblyEnable=true always does)";
+
+    /** The unexpired files that a full disk may cost. */
+    public enum Early {
+        NONE,
+        /** Those that nobody waits for. Sends are refused instead of deleting the others. */
+        READ,
+        ALL
+    }
+
     public RetentionConfig {
+        requireNonNull(early, "early");
         requireNonNull(fileReservedTime, "fileReservedTime");
         requireNonNull(interval, "interval");
         requireNonNull(pauseBetweenFiles, "pauseBetweenFiles");
@@ -49,9 +62,19 @@ public record RetentionConfig(
         check("reserveBytes", reserveBytes, reserveBytes >= 0);
     }
 
+    /** Whether a full disk deletes unread messages. */
+    public boolean isForced() {
+        return early == Early.ALL;
+    }
+
+    /** Disk usage up to which the readers of the oldest files may go on sending. */
+    double readersRatio() {
+        return early == Early.READ ? (refuseRatio + 1) / 2 : refuseRatio;
+    }
+
     /** Disk usage above which unexpired files are deleted or messages are refused. */
     public double limitRatio() {
-        return isForced ? Math.min(forceRatio, refuseRatio) : refuseRatio;
+        return early == Early.NONE ? refuseRatio : Math.min(forceRatio, refuseRatio);
     }
 
     private static boolean isRatio(double value) {
@@ -73,7 +96,7 @@ public record RetentionConfig(
                 0.75,
                 0.85,
                 0.90,
-                true,
+                Early.READ,
                 10,
                 Duration.ofMillis(100),
                 16 << 20);

@@ -13,7 +13,8 @@ import java.util.Optional;
  *   somebody asked, and it is expired
  *   it is an hour for deleting, and it is expired
  *   a disk is fuller than cleanRatio, and it is expired
- *   a disk is fuller than forceRatio, and force is allowed
+ *   an operator has given up what held it, and nobody else has yet to read it
+ *   a disk is fuller than forceRatio, and nobody has yet to read it, or the settings allow that
  * </pre>
  *
  * A file is expired when its newest message is older than the retention time; the file's own
@@ -29,8 +30,15 @@ public final class RetentionPlan {
         EXPIRED_AT_DELETE_HOUR,
         EXPIRED_AND_DISK_FILLS,
         EXPIRED_ON_REQUEST,
+        GIVEN_UP,
+        READ_AND_DISK_FILLS,
         DISK_NEARLY_FULL,
-        DELETED_BY_MASTER
+        DELETED_BY_MASTER;
+
+        /** Whether a larger disk would have kept the file. */
+        boolean isEarly() {
+            return this == READ_AND_DISK_FILLS || this == DISK_NEARLY_FULL;
+        }
     }
 
     /**
@@ -49,6 +57,8 @@ public final class RetentionPlan {
      * @param notNeededBelow files that end at or below are flushed, dispatched and covered by the
      *     checkpoint
      * @param replicasFrom attached replicas need the log from here on; kept until the disk fills
+     * @param unreadFrom somebody may wait for the messages from here on
+     * @param givenUpBelow an operator wants the space of the files below
      * @param isRequested whether deletion was requested
      */
     public record Situation(
@@ -58,6 +68,8 @@ public final class RetentionPlan {
             DiskUsage rootDisk,
             long notNeededBelow,
             long replicasFrom,
+            long unreadFrom,
+            long givenUpBelow,
             boolean isRequested) {
 
         double fullest() {
@@ -86,8 +98,7 @@ public final class RetentionPlan {
             }
             removals.add(new Removal(file, why.get()));
             boolean queueDiskOnly =
-                    why.get() == Why.DISK_NEARLY_FULL
-                            && now.logDisk().usedRatio() <= config.forceRatio();
+                    why.get().isEarly() && now.logDisk().usedRatio() <= config.forceRatio();
             if (queueDiskOnly) {
                 break; // the queue files, on the other disk, are deleted later
             }
@@ -113,7 +124,9 @@ public final class RetentionPlan {
         Situation now = situation;
         for (LogFile file : files) {
             boolean needsSpace =
-                    now.fullest() > config.limitRatio() || isRefusing && removals.isEmpty();
+                    now.fullest() > config.limitRatio()
+                            || file.endOffset() <= now.givenUpBelow()
+                            || (isRefusing && removals.isEmpty());
             if (file.endOffset() > Math.min(now.notNeededBelow(), masterLogStart)
                     || !needsSpace && !isExpired(file, now, config)) {
                 break;
@@ -140,9 +153,18 @@ public final class RetentionPlan {
                 return Optional.of(Why.EXPIRED_AND_DISK_FILLS);
             }
         }
-        return config.isForced() && now.fullest() > config.forceRatio()
-                ? Optional.of(Why.DISK_NEARLY_FULL)
-                : Optional.empty();
+        boolean isRead = file.endOffset() <= now.unreadFrom();
+        if (isRead && file.endOffset() <= Math.min(now.givenUpBelow(), now.replicasFrom())) {
+            return Optional.of(Why.GIVEN_UP);
+        }
+        if (now.fullest() <= config.forceRatio()) {
+            return Optional.empty();
+        }
+        return switch (config.early()) {
+            case NONE -> Optional.empty();
+            case READ -> isRead ? Optional.of(Why.READ_AND_DISK_FILLS) : Optional.empty();
+            case ALL -> Optional.of(Why.DISK_NEARLY_FULL);
+        };
     }
 
     private static boolean isExpired(LogFile file, Situation now, RetentionConfig config) {
@@ -162,6 +184,8 @@ public final class RetentionPlan {
                 isOneDisk ? now.rootDisk().withFreed(bytes) : now.rootDisk(),
                 now.notNeededBelow(),
                 now.replicasFrom(),
+                now.unreadFrom(),
+                now.givenUpBelow(),
                 now.isRequested());
     }
 }

@@ -9,6 +9,7 @@ import io.apogeemq.store.commitlog.LastRecord;
 import io.apogeemq.store.commitlog.RecordProbe;
 import io.apogeemq.store.commitlog.RecordScanner;
 import io.apogeemq.store.dispatch.DerivedStore;
+import io.apogeemq.store.file.LogHolders;
 import io.apogeemq.store.file.MappedFile;
 import io.apogeemq.store.file.Neighbours;
 import io.apogeemq.store.queue.ConsumeQueue;
@@ -23,11 +24,14 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +68,7 @@ public final class RetentionTask implements AutoCloseable {
     private final Neighbours neighbours;
     private final LongSupplier notNeededBelow;
     private final LogHolds holds;
+    private final UnreadHold unread;
     private final DeadLetterRetention deadLetters;
     private final TopicRetention topics;
     private final TimeSteps steps;
@@ -88,7 +93,7 @@ public final class RetentionTask implements AutoCloseable {
     private volatile DiskRoom roomToLead = DiskRoom.TIGHT; // written by: retention
     private volatile long lookAtLogEnd = Long.MAX_VALUE; // written by: retention
     private volatile RetentionConfig config;
-    private volatile boolean hasNewPace; // the present wait was chosen with other settings
+    private volatile boolean isCheckDue; // the present wait was chosen in another situation
     private final AtomicInteger endedRoles = new AtomicInteger();
     private final AtomicInteger requestedFiles = new AtomicInteger();
     private volatile boolean derivedIsDue; // set by any thread, cleared by the retention thread
@@ -132,6 +137,7 @@ public final class RetentionTask implements AutoCloseable {
         this.neighbours = guard.neighbours();
         this.notNeededBelow = notNeededBelow;
         this.holds = holds;
+        this.unread = new UnreadHold(neighbours);
         this.deadLetters = deadLetters;
         this.topics = topics;
         this.steps = steps;
@@ -156,7 +162,7 @@ public final class RetentionTask implements AutoCloseable {
     public void start() {
         grace.keepUp();
         try {
-            guard.judge(guard.logDisk(), guard.rootDisk(), config, "");
+            guard.judge(guard.logDisk(), guard.rootDisk(), config, "", false);
             expireMessages(config);
         } catch (IOException | UncheckedIOException e) {
             log.warn("disk usage or dead letters can't be read, will retry", e);
@@ -172,6 +178,11 @@ public final class RetentionTask implements AutoCloseable {
     /** What keeps log files, whatever their age. */
     public LogHolds holds() {
         return holds;
+    }
+
+    /** What keeps the files that have not expired. */
+    public UnreadHold unread() {
+        return unread;
     }
 
     /** Expires the messages of topics by their own retention: before this returns, and from now on. */
@@ -206,7 +217,7 @@ public final class RetentionTask implements AutoCloseable {
         config = other;
         if (!other.interval().equals(before.interval())
                 || !other.pauseBetweenFiles().equals(before.pauseBetweenFiles())) {
-            hasNewPace = true;
+            isCheckDue = true;
         }
         loop.wake();
     }
@@ -239,6 +250,7 @@ public final class RetentionTask implements AutoCloseable {
         followMaster(0);
         endedRoles.incrementAndGet();
         holds.removeAll();
+        unread.forget();
         replicasFrom = () -> Long.MAX_VALUE;
         keepsUnexpired = () -> false;
         checkCopies = below -> CompletableFuture.completedFuture(null);
@@ -306,6 +318,12 @@ public final class RetentionTask implements AutoCloseable {
         loop.wake();
     }
 
+    /** Starts a check of the disk, since a file may have lost its holders. */
+    public void requestCheck() {
+        isCheckDue = true;
+        loop.wake();
+    }
+
     /** Starts to delete queue and index files whose messages are gone. */
     public void requestDerived() {
         derivedIsDue = true;
@@ -323,6 +341,17 @@ public final class RetentionTask implements AutoCloseable {
         return (long) (Math.max(0, config.limitRatio() - disk.usedRatio()) * disk.totalBytes());
     }
 
+    /** Bytes that the log must lose until then; 0 if it is below that limit. */
+    public long bytesOverLimit() throws IOException {
+        DiskUsage disk = guard.logDisk();
+        return (long) (Math.max(0, disk.usedRatio() - config.limitRatio()) * disk.totalBytes());
+    }
+
+    /** The size of each log file. */
+    public int fileBytes() {
+        return commitLog.currentFile().fileBytes();
+    }
+
     /** Current usage of the disk of queues and small files. */
     public DiskUsage rootDisk() throws IOException {
         return guard.rootDisk();
@@ -331,7 +360,7 @@ public final class RetentionTask implements AutoCloseable {
     private long turn() {
         boolean isAsked =
                 requestedFiles.get() > 0
-                        || hasNewPace
+                        || isCheckDue
                         || derivedIsDue
                         || expiryIsDue
                         || isChecked()
@@ -340,7 +369,7 @@ public final class RetentionTask implements AutoCloseable {
         if (wait > 0 && !isAsked) {
             return wait;
         }
-        hasNewPace = false;
+        isCheckDue = false;
         RetentionConfig now = config;
         boolean goesOn = false;
         lookAtLogEnd = Long.MAX_VALUE;
@@ -365,8 +394,8 @@ public final class RetentionTask implements AutoCloseable {
     }
 
     private Duration interval(RetentionConfig now) {
-        boolean takesTurns = neighbours.shareTheDisk() && room != DiskRoom.AMPLE;
-        Duration most = guard.isRefusing() || takesTurns ? REFUSING_INTERVAL : now.interval();
+        boolean isPressed = room.isShort() || (neighbours.shareTheDisk() && room != DiskRoom.AMPLE);
+        Duration most = guard.isRefusing() || isPressed ? REFUSING_INTERVAL : now.interval();
         boolean awaitsCopies = waitsForHolders || requestedFiles.get() > 0;
         return Collections.min(List.of(now.interval(), awaitsCopies ? CARRYING_INTERVAL : most));
     }
@@ -394,7 +423,7 @@ public final class RetentionTask implements AutoCloseable {
             delete(plan.get(0));
             return true;
         }
-        boolean isRequestUnfinished = !plan.isEmpty() && requestedFiles.get() > 0;
+        boolean isRequestUnfinished = !plan.isEmpty() && (requestedFiles.get() > 0 || isGivenUp());
         deletedInRound = 0;
         if (wasRequested && !isRequestUnfinished) {
             // A request waits for some rounds while messages are carried out of its files.
@@ -406,6 +435,10 @@ public final class RetentionTask implements AutoCloseable {
         }
         expireMessages(now);
         return isRequestUnfinished;
+    }
+
+    private boolean isGivenUp() {
+        return commitLog.files().first().endOffset() <= unread.givenUpBelow();
     }
 
     private boolean isChecked() {
@@ -425,7 +458,15 @@ public final class RetentionTask implements AutoCloseable {
         long logEnd = commitLog.writtenOffset();
         DiskUsage logDisk = guard.logDisk();
         DiskUsage rootDisk = guard.rootDisk();
-        guard.judge(logDisk, rootDisk, now, holds.blockers());
+        DiskUsage fuller = logDisk.usedRatio() >= rootDisk.usedRatio() ? logDisk : rootDisk;
+        boolean isShort =
+                now.early() == RetentionConfig.Early.READ && fuller.usedRatio() > now.limitRatio();
+        boolean isGivenUp = isGivenUp();
+        long followed = masterLogStart;
+        long unreadFrom = followed == LEADS ? unread.from(isShort || isGivenUp) : 0;
+        LogHolders holders = neighbours.holders();
+        guard.judge(
+                logDisk, rootDisk, now, heldBy(holders), isShort && !holders.clientIds().isEmpty());
         guard.lendReserve(waitsForHolders, logEnd, logDisk, rootDisk, now);
         lookAtLogEnd =
                 commitLog.writtenOffset()
@@ -450,13 +491,14 @@ public final class RetentionTask implements AutoCloseable {
                         rootAfter,
                         notNeededBelow.getAsLong(),
                         replicasFrom.getAsLong(),
+                        unreadFrom,
+                        unread.givenUpBelow(),
                         isRequested);
 
         List<RetentionPlan.LogFile> oldest = oldestFiles(now, situation.notNeededBelow(), millis);
         neighbours.publishOldest(
                 oldest.isEmpty() ? Neighbours.NO_FILE : oldest.get(0).lastStoreTimestamp(),
                 logEnd - commitLog.minOffset());
-        long followed = masterLogStart;
         List<RetentionPlan.Removal> due =
                 followed == LEADS
                         ? RetentionPlan.of(oldest, situation, now)
@@ -467,18 +509,33 @@ public final class RetentionTask implements AutoCloseable {
                                 followed,
                                 guard.isRefusing() && promised == 0);
         List<RetentionPlan.Removal> harmless =
-                due.stream()
-                        .takeWhile(it -> it.why() != RetentionPlan.Why.DISK_NEARLY_FULL)
-                        .toList();
+                due.stream().takeWhile(it -> !it.why().isEarly()).toList();
         boolean isUrgent = isAboutToRefuse(situation, now);
+        boolean expectsHandOver = keepsUnexpired.getAsBoolean();
+        boolean waits =
+                expectsHandOver || (due.size() > harmless.size() && isTurnOfOthers(now, isUrgent));
         List<RetentionPlan.Removal> free =
                 notHeld(
-                        keepsUnexpired.getAsBoolean()
-                                        || neighbours.goFirst(isUrgent, clock.nanoTime())
-                                ? harmless
-                                : due,
-                        situation.fullest() > now.cleanRatio(),
+                        waits ? harmless : due,
+                        isGivenUp || situation.fullest() > now.cleanRatio(),
                         logDisk);
+        boolean isHeld =
+                situation.fullest() > now.limitRatio()
+                        && free.isEmpty()
+                        && (due.isEmpty() || !waits);
+        boolean isLarge = isHeld && !expectsHandOver && !oldest.isEmpty() && !neighbours.isSmall();
+        unread.report(
+                isShort
+                        ? Optional.of(
+                                new UnreadHold.Shortage(
+                                        fuller,
+                                        (long)
+                                                ((now.refuseRatio() - fuller.usedRatio())
+                                                        * fuller.totalBytes()),
+                                        isHeld,
+                                        isLarge ? logEnd - commitLog.minOffset() : 0,
+                                        new LogHolders(heldBy(holders), holders.clientIds())))
+                        : Optional.empty());
         room =
                 neighbours.isStuck(isUrgent, clock.nanoTime())
                         ? DiskRoom.STUCK
@@ -487,16 +544,26 @@ public final class RetentionTask implements AutoCloseable {
                                 guard.isRefusing(),
                                 !harmless.isEmpty() && !free.isEmpty(),
                                 now);
-        if (needsRoom || room != DiskRoom.AMPLE) {
+        if (needsRoom || isGivenUp || room != DiskRoom.AMPLE) {
             hurryOldestFile();
         }
         double withOneMoreFile =
-                situation.fullest()
-                        + (double) commitLog.currentFile().fileBytes()
-                                / Math.max(1, logDisk.totalBytes());
+                situation.fullest() + (double) fileBytes() / Math.max(1, logDisk.totalBytes());
         boolean isFarFromLimit = DiskRoom.of(withOneMoreFile, false, false, now) == DiskRoom.AMPLE;
         roomToLead = room == DiskRoom.AMPLE && !isFarFromLimit ? DiskRoom.TIGHT : room;
         return role == endedRoles.get() ? free : List.of(); // or it may have missed a holder
+    }
+
+    private String heldBy(LogHolders readers) {
+        return Stream.of(holds.blockers(), readers.names())
+                .filter(it -> !it.isEmpty())
+                .collect(Collectors.joining(", "));
+    }
+
+    private boolean isTurnOfOthers(RetentionConfig now, boolean isUrgent) {
+        return now.isForced()
+                ? neighbours.goFirst(isUrgent, clock.nanoTime())
+                : !isUrgent && neighbours.goFirstBriefly(clock.nanoTime());
     }
 
     /** Many queues lag by up to half a log file, which a small disk can't wait for. */
@@ -597,10 +664,7 @@ public final class RetentionTask implements AutoCloseable {
     }
 
     private void delete(RetentionPlan.Removal removal) throws IOException {
-        Map<ConsumeQueue, Long> before =
-                removal.why() == RetentionPlan.Why.DISK_NEARLY_FULL
-                        ? deadLetters.starts()
-                        : Map.of();
+        Map<ConsumeQueue, Long> before = removal.why().isEarly() ? deadLetters.starts() : Map.of();
         MappedFile file = commitLog.deleteFirst();
         deadLetters.warnOfLossSince(before);
         Long last = lastTimestamps.remove(file.firstOffset());
@@ -611,6 +675,10 @@ public final class RetentionTask implements AutoCloseable {
                 last == null || last == RetentionPlan.UNKNOWN_TIME
                         ? "unknown"
                         : Instant.ofEpochMilli(last));
+        if (removal.why() == RetentionPlan.Why.DISK_NEARLY_FULL) {
+            log.warn(
+                    "that file had not expired and may have had unread messages: add space, or remove cleanFileForciblyEnable=true");
+        }
         stillMapped.add(file);
         derivedIsDue = true;
         deletedInRound++;

@@ -115,7 +115,7 @@ final class CrashScenario {
                 0.9,
                 0.95,
                 0.99,
-                false,
+                RetentionConfig.Early.NONE,
                 mostFilesPerRound,
                 Duration.ofMillis(10),
                 reserveBytes);

@@ -154,7 +154,7 @@ final class OldStore implements AutoCloseable {
                                 0.2,
                                 0.3,
                                 0.99,
-                                true,
+                                RetentionConfig.Early.ALL,
                                 10,
                                 Duration.ofMillis(10),
                                 0));

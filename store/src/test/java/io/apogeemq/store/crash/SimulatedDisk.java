@@ -55,7 +55,7 @@ public final class SimulatedDisk implements StoreFiles {
                     0.75,
                     0.85,
                     0.90,
-                    true,
+                    RetentionConfig.Early.ALL,
                     10,
                     Duration.ofMillis(100),
                     0);

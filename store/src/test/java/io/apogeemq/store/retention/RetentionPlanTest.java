@@ -29,7 +29,7 @@ class RetentionPlanTest {
                 0.75,
                 0.85,
                 0.90,
-                isForced,
+                isForced ? RetentionConfig.Early.ALL : RetentionConfig.Early.NONE,
                 3,
                 Duration.ZERO,
                 0);
@@ -58,6 +58,8 @@ class RetentionPlanTest {
                 new DiskUsage(Path.of("root"), 1000, 1000 - rootPercent * 10L),
                 notNeededBelow,
                 Long.MAX_VALUE,
+                0,
+                0,
                 isAsked);
     }
 
@@ -71,6 +73,8 @@ class RetentionPlanTest {
                 now.rootDisk(),
                 now.notNeededBelow(),
                 replicasFrom,
+                0,
+                0,
                 now.isRequested());
     }
 

@@ -216,7 +216,6 @@ public final class Sends {
                                         : RequestCode.SEND_MESSAGE_V2,
                                 withHints(
                                         call,
-                                        first,
                                         hints(call, target, earlier),
                                         header(topic, target, first, isBatch, creates)
                                                 .asV2(
@@ -239,11 +238,7 @@ public final class Sends {
                 : call.forward(topic, destination, request, read);
     }
 
-    private static CommandHeader withHints(
-            Call call, SentMessage first, SendHints hints, CommandHeader header) {
-        if (first.type() != MessageType.TRANSACTION) {
-            return hints.around(header);
-        }
+    private static CommandHeader withHints(Call call, SendHints hints, CommandHeader header) {
         return hints.around(
                 out -> {
                     header.write(out);

@@ -11,6 +11,7 @@ import io.apogeemq.broker.offset.Reader;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pull.UnorderedReads;
 import io.apogeemq.broker.retry.deadletter.LetterTable;
+import io.apogeemq.broker.storage.unread.UnreadFeature;
 import io.apogeemq.broker.subscription.SubscriptionFeature;
 import io.apogeemq.broker.topic.TopicConfigs;
 import io.apogeemq.common.group.ConsumeType;
@@ -65,6 +66,7 @@ final class BrokerInspector {
     private final UnorderedReads unordered;
     private final PopFeature pops;
     private final SubscriptionFeature subscriptions;
+    private final UnreadFeature unread;
 
     BrokerInspector(
             Core core,
@@ -73,7 +75,9 @@ final class BrokerInspector {
             LetterTable letters,
             UnorderedReads unordered,
             PopFeature pops,
-            SubscriptionFeature subscriptions) {
+            SubscriptionFeature subscriptions,
+            UnreadFeature unread) {
+        this.unread = unread;
         this.subscriptions = subscriptions;
         this.pops = pops;
         this.unordered = unordered;
@@ -91,7 +95,14 @@ final class BrokerInspector {
         long grown = sight.isWhole() ? growth.bytesInHour(store.offsets().max()) : 0;
         if (query.isLogOnly()) {
             return new BrokerInspection(
-                    List.of(), List.of(), grown, List.of(), List.of(), List.of());
+                    List.of(),
+                    List.of(),
+                    grown,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    Optional.empty(),
+                    List.of());
         }
         Map<String, Integer> queueCounts = store.queueCounts();
         return new BrokerInspection(
@@ -103,7 +114,9 @@ final class BrokerInspector {
                 SetAside.sum(subscriptions.unwanted()).stream()
                         .filter(it -> sight.hasGroup(it.group()))
                         .limit(BrokerInspection.MAX_ROWS)
-                        .toList());
+                        .toList(),
+                sight.isWhole() ? unread.oldestHolder() : Optional.empty(),
+                sight.isWhole() ? unread.refusedTopics() : List.of());
     }
 
     private List<BrokerInspection.Unordered> unordered(Sight sight) {

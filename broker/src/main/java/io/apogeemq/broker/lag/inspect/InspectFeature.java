@@ -16,6 +16,7 @@ import io.apogeemq.broker.lag.LagFeature;
 import io.apogeemq.broker.pop.PopFeature;
 import io.apogeemq.broker.pull.PullFeature;
 import io.apogeemq.broker.retry.deadletter.LetterTable;
+import io.apogeemq.broker.storage.unread.UnreadFeature;
 import io.apogeemq.broker.subscription.SubscriptionFeature;
 import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.common.group.GroupName;
@@ -51,7 +52,8 @@ public final class InspectFeature {
             PopFeature pops,
             LagFeature lag,
             LetterTable letters,
-            SubscriptionFeature subscriptions) {
+            SubscriptionFeature subscriptions,
+            UnreadFeature unread) {
         this.lag = lag;
         FeatureHost host = core.host();
         this.clock = host.clock();
@@ -67,7 +69,7 @@ public final class InspectFeature {
         var group = new GroupInspector(core, flow.reads(), stalls, letters, pops, subscriptions);
         var broker =
                 new BrokerInspector(
-                        core, lag, growth, letters, pulls.unordered(), pops, subscriptions);
+                        core, lag, growth, letters, pulls.unordered(), pops, subscriptions, unread);
         host.serve(GET_RECENT_LOG, RecentLog::serve, RecentLog.PERMISSION, ADMIN, ANY_ROLE);
         symptoms = new GroupSymptoms(core, flow.reads(), stalls);
         lag.serveSummaries(core, letters, symptoms::of);

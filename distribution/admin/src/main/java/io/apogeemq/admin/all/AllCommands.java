@@ -15,6 +15,7 @@ import io.apogeemq.admin.cluster.DoctorCommand;
 import io.apogeemq.admin.cluster.ElectMaster;
 import io.apogeemq.admin.cluster.Epochs;
 import io.apogeemq.admin.cluster.FoundCluster;
+import io.apogeemq.admin.cluster.FreeDisk;
 import io.apogeemq.admin.cluster.HaStatusCommand;
 import io.apogeemq.admin.cluster.InSyncSets;
 import io.apogeemq.admin.cluster.KeyValues;
@@ -183,6 +184,7 @@ public final class AllCommands implements CommandList {
                 ArchiveCommands.forget(),
                 ArchiveCommands.release(),
                 BackupCommand.command(),
+                FreeDisk.command(),
                 CleanUp.ofExpiredLog(),
                 CleanUp.ofExpiredQueues(),
                 CleanUp.ofUnusedTopics(),

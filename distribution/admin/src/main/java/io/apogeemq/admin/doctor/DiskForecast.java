@@ -26,10 +26,13 @@ record DiskForecast(
         }
     }
 
+    static boolean isPeak(List<Growth> logs, double roomBytes) {
+        return logs.stream().mapToLong(Growth::lastHourBytes).sum() * PEAK_HOURS > roomBytes;
+    }
+
     /** Empty if every log can keep its messages for its own retention. */
     static Optional<DiskForecast> of(List<Growth> logs, double roomBytes) {
-        boolean isPeak =
-                logs.stream().mapToLong(Growth::lastHourBytes).sum() * PEAK_HOURS > roomBytes;
+        boolean isPeak = isPeak(logs, roomBytes);
         double perHour = logs.stream().mapToDouble(it -> it.perHour(isPeak)).sum();
         double space = roomBytes + logs.stream().mapToLong(Growth::bytes).sum();
         double growing = perHour;

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Disks that are above a limit of retention, or will be before the oldest files of their logs expire. */
 final class DiskSpace implements Check {
@@ -60,13 +61,15 @@ final class DiskSpace implements Check {
                     .add(new Store(broker, limits.get(), used.get(), log));
         }
         for (List<Store> stores : byDisk.values()) {
+            DiskHolders holders = holders(stores, cluster);
             stores.stream()
-                    .filter(it -> it.used > limitRatio(it.limits))
+                    .filter(it -> isFull(it, holders))
                     .max(
                             Comparator.comparing((Store it) -> it.broker.node().isMaster())
                                     .thenComparing(it -> it.used > it.limits.refuseRatio()))
-                    .map(it -> full(it, stores))
-                    .or(() -> filling(stores, cluster))
+                    .map(it -> full(it, stores).names("refused", holders.refusedTopics()))
+                    .or(() -> filling(stores, holders))
+                    .map(it -> keepsUnread(stores) ? holders.addTo(it) : it)
                     .ifPresent(
                             it ->
                                     findings.add(
@@ -84,6 +87,36 @@ final class DiskSpace implements Check {
         }
     }
 
+    private static boolean keepsUnread(List<Store> stores) {
+        return stores.stream().anyMatch(it -> it.limits.early() == RetentionConfig.Early.READ);
+    }
+
+    /** A disk that deletes what is read stays at its limit, and harms nobody there. */
+    private static boolean isFull(Store store, DiskHolders holders) {
+        RetentionConfig limits = store.limits;
+        boolean keepsUp =
+                keepsUnread(List.of(store))
+                        && !holders.isHeld()
+                        && holders.refusedTopics().isEmpty();
+        return store.used
+                > (keepsUp
+                        ? (limits.limitRatio() + limits.refuseRatio()) / 2
+                        : limits.limitRatio());
+    }
+
+    private static DiskHolders holders(List<Store> stores, ClusterFacts cluster) {
+        List<DiskHolders.Log> logs = new ArrayList<>();
+        for (Store store : stores) {
+            Optional<BrokerInspection> ofMaster = ofMaster(store.broker, cluster);
+            long lastHour = ofMaster.map(BrokerInspection::logBytesInHour).orElse(0L);
+            long reserved = store.limits.fileReservedTime().toMillis();
+            store.log
+                    .map(it -> new DiskForecast.Growth(it.bytes, it.spanMillis, lastHour, reserved))
+                    .ifPresent(it -> logs.add(new DiskHolders.Log(it, ofMaster)));
+        }
+        return new DiskHolders(logs);
+    }
+
     private static List<Object> diskOnNode(BrokerFacts broker) {
         StatusRows status = broker.status().answer().orElseThrow();
         return List.of(
@@ -99,13 +132,14 @@ final class DiskSpace implements Check {
                 .isPresent();
     }
 
-    /** Apache's broker cuts both ratios to their defaults. */
+    /** Apache's broker cuts both ratios to their defaults, and deletes unread messages by default. */
     private static Map<String, String> inEffect(Map<String, String> settings, BrokerFacts broker) {
         if (isOurs(broker)) {
             return settings;
         }
         RetentionConfig asked = retention(settings);
         Map<String, String> cut = new HashMap<>(settings);
+        cut.putIfAbsent(RetentionKeys.CLEAN_FILE_FORCIBLY_ENABLE.name(), "true");
         if (asked.forceRatio() > RetentionConfig.defaults().forceRatio()) {
             cut.remove(RetentionKeys.DISK_SPACE_CLEAN_FORCIBLY_RATIO.name());
         }
@@ -124,12 +158,6 @@ final class DiskSpace implements Check {
                         .map(key -> key.name() + '=' + settings.get(key.name()))
                         .toList();
         return RetentionKeys.read(BrokerConfigKeys.SCHEMA.resolver().words(words).resolve());
-    }
-
-    private static double limitRatio(RetentionConfig limits) {
-        return limits.isForced()
-                ? Math.min(limits.forceRatio(), limits.refuseRatio())
-                : limits.refuseRatio();
     }
 
     /** Of the fuller disk; a broker that can't measure says -1. */
@@ -162,7 +190,7 @@ final class DiskSpace implements Check {
         boolean refuses = store.used > limits.refuseRatio();
         // Apache's slaves delete by their own rules.
         boolean follows = !store.broker.node().isMaster() && isOurs(store.broker);
-        String ofMaster = refuses ? "" : "deleting";
+        String ofMaster = refuses ? "" : limits.isForced() ? "deleting" : "held";
         Finding.Builder finding =
                 Finding.of(Kind.DISK_FULL, Severity.CRITICAL, store.broker.about())
                         .variant(follows ? "slave" : ofMaster)
@@ -184,8 +212,7 @@ final class DiskSpace implements Check {
                 : finding.bytes("logBytes", logs);
     }
 
-    private static Optional<Finding.Builder> filling(List<Store> stores, ClusterFacts cluster) {
-        List<DiskForecast.Growth> logs = new ArrayList<>();
+    private static Optional<Finding.Builder> filling(List<Store> stores, DiskHolders holders) {
         double room = Double.MAX_VALUE;
         for (Store store : stores) {
             if (store.log.isEmpty()) {
@@ -196,19 +223,17 @@ final class DiskSpace implements Check {
                     Math.min(
                             room,
                             log.disk.freeBytes()
-                                    - (1 - limitRatio(store.limits)) * log.disk.totalBytes());
-            logs.add(
-                    new DiskForecast.Growth(
-                            log.bytes,
-                            log.spanMillis,
-                            lastHourBytes(store.broker, cluster),
-                            store.limits.fileReservedTime().toMillis()));
+                                    - (1 - store.limits.limitRatio()) * log.disk.totalBytes());
         }
-        return DiskForecast.of(logs, Math.max(0, room)).map(it -> filling(stores, it));
+        List<DiskForecast.Growth> logs =
+                holders.logs().stream().map(DiskHolders.Log::growth).toList();
+        OptionalLong refusal =
+                keepsUnread(stores) ? holders.leftMillis(Math.max(0, room)) : OptionalLong.empty();
+        return DiskForecast.of(logs, Math.max(0, room)).map(it -> filling(stores, it, refusal));
     }
 
     /** Only a master's growth is traffic: a new slave copies days within an hour. */
-    private static long lastHourBytes(BrokerFacts broker, ClusterFacts cluster) {
+    private static Optional<BrokerInspection> ofMaster(BrokerFacts broker, ClusterFacts cluster) {
         List<BrokerFacts> sources =
                 cluster.topology().nodes().isEmpty() ? List.of(broker) : cluster.brokers();
         return sources.stream()
@@ -219,25 +244,25 @@ final class DiskSpace implements Check {
                                                 .brokerName()
                                                 .equals(broker.node().brokerName()))
                 .flatMap(it -> it.inspection().answer().stream())
-                .mapToLong(BrokerInspection::logBytesInHour)
-                .max()
-                .orElse(0);
+                .max(Comparator.comparingLong(BrokerInspection::logBytesInHour));
     }
 
-    private static Finding.Builder filling(List<Store> stores, DiskForecast forecast) {
+    private static Finding.Builder filling(
+            List<Store> stores, DiskForecast forecast, OptionalLong refusal) {
+        long harmMillis =
+                keepsUnread(stores) ? refusal.orElse(Long.MAX_VALUE) : forecast.leftMillis();
         About about = stores.get(0).broker.about();
         Finding.Builder finding =
                 Finding.of(
                                 Kind.DISK_FILLING,
-                                forecast.leftMillis() < HOUR_MILLIS
-                                        ? Severity.CRITICAL
-                                        : Severity.WARNING,
+                                harmMillis < HOUR_MILLIS ? Severity.CRITICAL : Severity.WARNING,
                                 about)
                         .bytes("bytesPerHour", forecast.bytesPerHour())
                         .bytes("roomBytes", forecast.roomBytes())
                         .millis("leftMillis", forecast.leftMillis())
                         .millis("keptMillis", forecast.keptMillis())
                         .millis("reservedMillis", forecast.reservedMillis());
+        refusal.ifPresent(it -> finding.millis("refusalMillis", it));
         return stores.size() == 1
                 ? finding
                 : finding.variant("shared").text("node", NodeLayout.hostOf(about.address()));

@@ -163,6 +163,9 @@ class DoctorTest {
         patient.examined();
         patient.operate("updateBrokerConfig -c Cluster -k fileReservedTime -v 878400");
         assertSays(patient.found(Kind.DISK_FILLING), "KiB an hour", "36600 d");
+        servers.disk("a").fillTo(88);
+        assertSays(patient.found(Kind.DISK_FULL), "88 % full", "deletes what is read");
+        patient.operate("updateBrokerConfig -c Cluster -k cleanFileForciblyEnable -v true");
         servers.disk("a").fillTo(87);
         assertSays(patient.found(Kind.DISK_FULL), "87 % full", "deletes its oldest");
         servers.disk("a").fillTo(95);

@@ -195,7 +195,7 @@ class LifeIT {
         assertEquals("", String.join("\n", errors));
     }
 
-    /** It comes last, since a disk at its limit deletes messages that nobody has read. */
+    /** It comes last, since the nodes move to disks that end with them. */
     @Test
     @Order(6)
     void disksThatFillTogetherCauseNoElection() {
@@ -206,8 +206,13 @@ class LifeIT {
         Map<String, Integer> epochs = nodes.controllers().epochs();
 
         disks.fill();
-
         assertEquals(epochs, nodes.controllers().epochs());
+    }
+
+    @Test
+    @Order(7)
+    void aFloodCostsNoUnreadMessageAndSendsResume() {
+        new SmallDisks(cluster).flood(folder);
     }
 
     /** The cases of {@code doctor}, except those of the groups that fail on purpose. */

@@ -1,12 +1,17 @@
 package io.apogeemq.e2e.life;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.apogeemq.e2e.Host;
 import io.apogeemq.e2e.OsProcess;
 import io.apogeemq.e2e.failover.ThreeNodes;
 import io.apogeemq.e2e.journey.BusyCluster;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Moves stopped nodes to small disks of one size, and fills these together. */
 final class SmallDisks {
@@ -44,6 +49,32 @@ final class SmallDisks {
             nodes.start(node);
         }
         nodes.controllers().awaitWhole();
+        // The earlier steps leave topics that nobody has read. From here on, nothing expires.
+        String topics =
+                Pattern.compile("\"topic\": ?\"([^\"]+)\"")
+                        .matcher(nodes.mqadmin("freeDisk --output json"))
+                        .results()
+                        .map(it -> it.group(1))
+                        .distinct()
+                        .collect(Collectors.joining(","));
+        if (!topics.isEmpty()) {
+            LifeIT.say(nodes.mqadmin("freeDisk --dropUnconsumed -t " + topics));
+        }
+        nodes.mqadmin("updateBrokerConfig -c DefaultCluster -k fileReservedTime -v 72h");
+    }
+
+    /** See {@link Flood}. */
+    void flood(Path folder) {
+        for (String topic : List.of(Flood.ORDERS, Flood.CLICKS)) {
+            nodes.mqadmin("updateTopic -c DefaultCluster -t " + topic);
+        }
+        nodes.mqadmin("updateSubGroup -c DefaultCluster -g unread");
+        try (OsProcess flood =
+                cluster.site()
+                        .runLightly(Flood.class, folder, List.of(cluster.site().nameServers()))) {
+            assertEquals(0, flood.awaitExit(Duration.ofMinutes(8)), flood::toString);
+            LifeIT.say(String.join("\n", flood.out()));
+        }
     }
 
     /** Stores that share a disk take turns, and can't delete eight small files a second. So some sends are refused. */
@@ -54,7 +85,7 @@ final class SmallDisks {
         }
         for (String node : cluster.members()) {
             assertFalse(
-                    nodes.logLines(node, "why=DISK_NEARLY_FULL").isEmpty(),
+                    nodes.logLines(node, "why=READ_AND_DISK_FILLS").isEmpty(),
                     node + " has not met its limit");
         }
     }

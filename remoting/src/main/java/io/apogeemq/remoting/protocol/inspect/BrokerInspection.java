@@ -5,6 +5,7 @@ import io.apogeemq.remoting.command.BoundHeader;
 import io.apogeemq.remoting.json.BoundBody;
 import io.apogeemq.remoting.protocol.lag.TopicLag;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Body of the reply to INSPECT_BROKER (30086): the few groups and topics of a broker that
@@ -18,6 +19,8 @@ import java.util.List;
  * @param closed the topics without a writable queue that have a message of the last day, the newest first; at most {@link #MAX_ROWS}
  * @param unordered at most {@link #MAX_ROWS}
  * @param setAside the largest first; at most {@link #MAX_ROWS}
+ * @param oldestHolder of a master's log, unless only its newest file has unread messages
+ * @param refusedTopics because the disk is short of space
  */
 public record BrokerInspection(
         List<TopicLag> expiring,
@@ -25,7 +28,9 @@ public record BrokerInspection(
         long logBytesInHour,
         @Wire.Sparse List<Closed> closed,
         @Wire.Sparse List<Unordered> unordered,
-        @Wire.Sparse List<SetAside> setAside)
+        @Wire.Sparse List<SetAside> setAside,
+        Optional<LogHolder> oldestHolder,
+        @Wire.Sparse List<String> refusedTopics)
         implements BoundBody {
     public static final int MAX_ROWS = 1_000;
 
@@ -65,6 +70,7 @@ public record BrokerInspection(
 
     public BrokerInspection {
         unordered = List.copyOf(unordered);
+        refusedTopics = List.copyOf(refusedTopics);
         setAside = List.copyOf(setAside);
         closed = List.copyOf(closed);
         expiring = List.copyOf(expiring);

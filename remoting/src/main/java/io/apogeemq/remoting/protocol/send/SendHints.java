@@ -14,7 +14,7 @@ import io.apogeemq.remoting.command.HeaderWriter;
 public record SendHints(int patienceMillis, String firstCopies) implements CommandHeader {
     public static final SendHints NONE = new SendHints(0, "");
 
-    /** A further field of a half message: the id of its client, whose heartbeats may pass another gateway. */
+    /** A further field: the id of the client, whose heartbeats may pass another gateway. */
     public static final String SENDER_ID = "senderId";
 
     public SendHints {

@@ -1,0 +1,80 @@
+package io.apogeemq.admin.doctor;
+
+import io.apogeemq.admin.finding.Finding;
+import io.apogeemq.remoting.protocol.inspect.BrokerInspection;
+import io.apogeemq.remoting.protocol.inspect.LogHolder;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Who keeps the logs on one disk from being deleted early, and when that stops the senders. Immutable. */
+record DiskHolders(List<Log> logs) {
+
+    private static final double HOUR_MILLIS = Duration.ofHours(1).toMillis();
+
+    /** @param ofMaster of its replica set, if that has answered */
+    record Log(DiskForecast.Growth growth, Optional<BrokerInspection> ofMaster) {
+
+        private Optional<LogHolder> holder() {
+            return ofMaster.flatMap(BrokerInspection::oldestHolder);
+        }
+    }
+
+    boolean isHeld() {
+        return logs.stream().anyMatch(it -> it.holder().isPresent());
+    }
+
+    List<String> refusedTopics() {
+        return logs.stream()
+                .flatMap(it -> it.ofMaster.stream())
+                .flatMap(it -> it.refusedTopics().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Until sends are refused, if no holder reads on. Empty if their messages expire first. */
+    OptionalLong leftMillis(double roomBytes) {
+        boolean isPeak = DiskForecast.isPeak(logs.stream().map(Log::growth).toList(), roomBytes);
+        double space = roomBytes;
+        double perHour = 0;
+        long longestHeld = 0;
+        for (Log log : logs) {
+            space += log.holder().map(LogHolder::bytesBefore).orElse(log.growth.bytes());
+            if (log.holder().isPresent()) {
+                perHour += log.growth.perHour(isPeak);
+                longestHeld =
+                        Math.max(
+                                longestHeld,
+                                log.growth.reservedMillis() - log.holder().get().ageMillis());
+            }
+        }
+        double left = space / perHour * HOUR_MILLIS;
+        return left < longestHeld ? OptionalLong.of((long) left) : OptionalLong.empty();
+    }
+
+    /** Adds the holder that keeps the most, and the command that shows the others. */
+    Finding.Builder addTo(Finding.Builder finding) {
+        logs.stream()
+                .filter(it -> it.holder().isPresent())
+                .max(
+                        Comparator.comparingLong(
+                                it -> it.growth.bytes() - it.holder().get().bytesBefore()))
+                .flatMap(Log::holder)
+                .ifPresent(
+                        it -> {
+                            finding.text("heldTopic", it.topic())
+                                    .count("unread", it.messages())
+                                    .command("freeDisk");
+                            if (it.group().isEmpty()) {
+                                finding.millis("unclaimedMillis", it.ageMillis());
+                            } else {
+                                finding.text("holder", it.group())
+                                        .millis("heldMillis", it.ageMillis());
+                            }
+                        });
+        return finding;
+    }
+}

@@ -1,0 +1,18 @@
+package io.apogeemq.store.file;
+
+import java.util.Set;
+
+/**
+ * Who has yet to read the oldest file of a log.
+ *
+ * @param names for operators; empty if nobody has to
+ * @param clientIds those of their connected members, which must be able to send while they catch up
+ */
+public record LogHolders(String names, Set<String> clientIds) {
+
+    public static final LogHolders NONE = new LogHolders("", Set.of());
+
+    public LogHolders {
+        clientIds = Set.copyOf(clientIds);
+    }
+}
