@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Leads each request to the site of its user. While a broker enforces access control, whoever has
- * not signed in gets only the form for that.
+ * not signed in gets only the form for that. Until it is known whether one does, every request gets 503.
  *
  * <p>Threads: safe for any thread. Its own asks the brokers about every user, and closes desks.
  */
@@ -73,6 +73,7 @@ public final class Entrance implements Handler, AutoCloseable {
     private final Desk anonymous;
     private final Site lobby;
     private final CompletableFuture<Void> firstReview = new CompletableFuture<>();
+    private volatile boolean knowsWhoMayEnter; // written by: console-review
     private final ScheduledExecutorService reviews =
             Executors.newSingleThreadScheduledExecutor(Entrance::reviewThread);
 
@@ -122,6 +123,11 @@ public final class Entrance implements Handler, AutoCloseable {
                 () -> {
                     guard.check(request);
                     firstReview.join();
+                    if (!knowsWhoMayEnter) {
+                        throw new HttpError(
+                                503,
+                                "the cluster is starting or down: no NameServer answered, or no broker has said who may sign in; try again, or run 'mqadmin doctor'");
+                    }
                     if (!anonymous.standing().knowsUsers()) {
                         guard.requireClientAddress(request);
                     }
@@ -323,6 +329,9 @@ public final class Entrance implements Handler, AutoCloseable {
     private void review() {
         try {
             anonymous.review();
+            knowsWhoMayEnter =
+                    anonymous.standing().isKnown()
+                            || Standing.isOpenWithoutBrokers(anonymous.admin(), fanout);
             firstReview.complete(null);
             if (anonymous.standing().requiresSignIn()) {
                 anonymous.clear();

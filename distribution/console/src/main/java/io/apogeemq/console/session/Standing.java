@@ -1,8 +1,8 @@
 package io.apogeemq.console.session;
 
+import io.apogeemq.admin.fanout.Fanout;
 import io.apogeemq.admin.finding.Asked;
 import io.apogeemq.client.admin.AdminClient;
-import io.apogeemq.client.admin.BrokerNode;
 import io.apogeemq.client.admin.Inspections;
 import io.apogeemq.client.error.BrokerRefusedException;
 import io.apogeemq.common.error.MqException;
@@ -14,6 +14,7 @@ import io.apogeemq.remoting.protocol.guard.Identity;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -49,7 +50,10 @@ record Standing(Map<String, Reply> replies, Reach reach) {
     /** @param user empty for nobody */
     static Standing ask(AdminClient admin, Roster roster, String user) {
         try {
-            List<Told> all = roster.all().ask(broker -> ask(admin, broker, user)).values();
+            List<Told> all =
+                    roster.all()
+                            .ask(broker -> ask(admin, broker.brokerName(), broker.address(), user))
+                            .values();
             return new Standing(
                     all.stream().collect(Collectors.toMap(Told::brokerName, Told::reply)),
                     all.stream().map(Told::reach).max(Comparator.naturalOrder()).orElse(Reach.ALL));
@@ -61,6 +65,21 @@ record Standing(Map<String, Reply> replies, Reach reach) {
                     ? new Standing(Map.of(NAME_SERVERS, Reply.REFUSED), Reach.OWN)
                     : UNKNOWN;
         }
+    }
+
+    /** Whether a NameServer answers, and lets anybody in. Without brokers, nothing else says if the cluster is open. */
+    static boolean isOpenWithoutBrokers(AdminClient admin, Fanout fanout) {
+        List<Reply> replies =
+                fanout
+                        .each(
+                                admin.connections().nameServers().addressList(),
+                                it ->
+                                        Asked.of(it, () -> ask(admin, NAME_SERVERS, it, "").reply())
+                                                .answer())
+                        .stream()
+                        .flatMap(Optional::stream)
+                        .toList();
+        return !replies.isEmpty() && !replies.contains(Reply.REFUSED);
     }
 
     boolean isKnown() {
@@ -94,12 +113,11 @@ record Standing(Map<String, Reply> replies, Reach reach) {
                 .allMatch(it -> it == Reply.HELD_TO_RULES || it == Reply.REFUSED);
     }
 
-    private static Told ask(AdminClient admin, BrokerNode broker, String user) {
-        String name = broker.brokerName();
+    private static Told ask(AdminClient admin, String name, String address, String user) {
         try {
             Identity told =
                     new Inspections(admin.connections(), AdminClient.DEFAULT_TIMEOUT)
-                            .identity(broker.address());
+                            .identity(address);
             Reply reply = reply(told, user);
             boolean hasAll = reply != Reply.HELD_TO_RULES || told.isSuperUser();
             return new Told(
