@@ -29,7 +29,7 @@ record PasswordRule(LiveConfig live) {
         int least = live.values().intOf(AccessKeys.MIN_PASSWORD_LENGTH);
         if (length < least) {
             throw RequestRefused.invalid(
-                    "the password of user '%s' needs at least %d characters (%s); 'openssl rand -hex %d' makes one"
+                    "the password of user '%s' needs at least %d characters, unless you lower %s; 'openssl rand -hex %d' makes one"
                             .formatted(
                                     user,
                                     least,

@@ -91,7 +91,7 @@ final class NodeChanges {
     Terminal createUser() {
         String name = "user" + ++number;
         users.add(name);
-        return run("createUser -p secret-" + number + " -u " + name, user(name), name, name);
+        return run("createUser -p a-long-secret-" + number + " -u " + name, user(name), name, name);
     }
 
     /** Its record can't be told from that of the creation, so any accident to the disks may undo it. */

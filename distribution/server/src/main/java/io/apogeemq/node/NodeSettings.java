@@ -351,6 +351,7 @@ public final class NodeSettings {
         all.put("autoCreateTopicEnable", "false");
         all.put("traceTopicEnable", "true"); // no client can create it
         all.put("authorizationEnabled", "true");
+        all.put("minPasswordLength", "12");
         all.put("passwordKeyFile", inFolder(NodeFiles.PASSWORD_KEY));
         all.put("tlsServerMode", "enforcing");
         if (!given.text(TLS_MODE).equalsIgnoreCase("disabled")) {

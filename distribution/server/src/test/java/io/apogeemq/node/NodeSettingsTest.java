@@ -97,6 +97,14 @@ class NodeSettingsTest {
     }
 
     @Test
+    void wantsTwelveCharactersOfNewPasswordsUnlessToldOtherwise() throws IOException {
+        assertEquals(List.of("12", "12", "12"), ofBrokers(read(""), "minPasswordLength"));
+        assertEquals(
+                List.of("0", "0", "0"),
+                ofBrokers(read("minPasswordLength=0"), "minPasswordLength"));
+    }
+
+    @Test
     void givesEachServerItsOwnSettings() throws IOException {
         NodeSettings node =
                 read("externalAddress=out:20911 externalListenPort=19876 tlsServerCertPath=my.pem");

@@ -99,6 +99,7 @@ public final class AccessKeys {
             ConfigKey.integer("minPasswordLength")
                     .range(0, 128)
                     .defaultsTo(0)
+                    .defaultShownAs("0; on nodes 12")
                     .reloadable()
                     .means(
                             "A new password with fewer characters is refused. Present and imported ones stay valid.")
