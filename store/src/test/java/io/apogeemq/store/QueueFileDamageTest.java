@@ -25,6 +25,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +82,35 @@ class QueueFileDamageTest {
         try (MessageStore store = open(config(live))) {
             assertEquals(messages(0, MESSAGES + more), bodies(store, "t", 0, 0));
             assertEquals(MESSAGES + more, append(store, "t", 0, "next").queueOffset());
+        }
+    }
+
+    @Test
+    void aDamagedTagHashHidesNoMessageFromAFilter() throws IOException {
+        try (MessageStore store = open(config(live))) {
+            for (int i = 0; i < MESSAGES; i++) {
+                String tag = i % 2 == 0 ? "paid" : "sent";
+                store.append(
+                        StoreFixture.message("t", 0, 0, "m" + i, "TAGS\u0001" + tag + "\u0002"));
+            }
+            StoreFixture.awaitDispatched(store);
+        }
+        try (FileChannel file = FileChannel.open(queueFile(live, 1), StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(new byte[] {0x55}), 4 * ENTRY_BYTES + 17);
+            file.write(ByteBuffer.allocate(Long.BYTES), 8 * ENTRY_BYTES + 12);
+        }
+
+        try (MessageStore store = open(config(live))) {
+            QueueCursor cursor = store.queues().cursor("t", 0, 0);
+            var found = new AtomicInteger();
+            while (cursor.offset() < MESSAGES) {
+                cursor.next(
+                        32,
+                        1 << 20,
+                        hash -> hash == "paid".hashCode(),
+                        it -> found.addAndGet(it.messages()));
+            }
+            assertEquals(MESSAGES / 2, found.get());
         }
     }
 

@@ -281,6 +281,23 @@ public final class MessageReader {
                         window.forget();
                         passed = i - from; // retry with the restored entry
                     }
+                } else if (compared != at + i - from
+                        && !tags.isVerified(queue.topic(), entries, i)) {
+                    long offset = at + i - from;
+                    if (slices.isFull(request)
+                            || (mayWaitForDisk(entries.physicalOffset(i))
+                                    && slices.leavesToAnotherThread())) {
+                        return offset;
+                    }
+                    slices.examined(entries.recordBytes(i));
+                    if (!tags.verify(queue.topic(), entries, i)) {
+                        if (slices.leavesToAnotherThread() || !queue.compareWithLog(offset)) {
+                            return offset;
+                        }
+                        compared = offset;
+                        window.forget();
+                        passed = i - from; // the filter may want the restored entry
+                    }
                 }
             }
             at += passed;
