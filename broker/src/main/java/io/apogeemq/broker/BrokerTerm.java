@@ -1,6 +1,7 @@
 package io.apogeemq.broker;
 
 import io.apogeemq.broker.access.AccessFeature;
+import io.apogeemq.broker.access.UserGate;
 import io.apogeemq.broker.access.UserSources;
 import io.apogeemq.broker.ack.ChangeAcks;
 import io.apogeemq.broker.ack.Replicas;
@@ -114,6 +115,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
             Optional<Node> node,
             MemberStore store,
             UserSources users,
+            UserGate userGate,
             BrokerStats counters,
             VitalsRequests vitals,
             Optional<ElectedMember> elected,
@@ -134,6 +136,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
     private final RegistrationFeature registration;
     private final MetricsFeature metrics;
     private final boolean isElected;
+    private final UserGate userGate;
     private final Seeding.Gate gate = new Seeding.Gate();
     private volatile BrokerConfig config; // with the changes made at run time; written by: admin
     private boolean keepsStore; // for the next term
@@ -162,6 +165,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
         Optional<Election> election = process.elected().map(ElectedMember::election);
         Optional<Relay> relay = process.elected().map(ElectedMember::relay);
         config = inRole;
+        userGate = process.userGate();
         isElected = election.isPresent();
         LiveConfig live =
                 before.isPresent()
@@ -196,6 +200,7 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
                             host,
                             state,
                             process.users(),
+                            process.userGate(),
                             config.bindAddress(),
                             this::followedMaster,
                             gate::isOpen);
@@ -382,7 +387,9 @@ final class BrokerTerm implements ArrivalListener, AutoCloseable {
 
     private boolean mayLackUsers(MemberStore store) {
         boolean isBehind = !host.isMaster() && (store.isIncomplete() || store.isRestored());
-        return !gate.isOpen() || (isBehind && !state.journal().hasTablesOfMaster());
+        return !gate.isOpen()
+                || !userGate.isOpen()
+                || (isBehind && !state.journal().hasTablesOfMaster());
     }
 
     // What early features need of later ones, once the broker serves.

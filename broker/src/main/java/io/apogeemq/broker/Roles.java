@@ -3,6 +3,7 @@ package io.apogeemq.broker;
 import io.apogeemq.broker.RoleState.Phase;
 import io.apogeemq.broker.RoleState.Role;
 import io.apogeemq.broker.RoleState.Transition;
+import io.apogeemq.broker.access.UserGate;
 import io.apogeemq.broker.access.UserSources;
 import io.apogeemq.broker.config.LookupKeys;
 import io.apogeemq.broker.config.ReplicationKeys;
@@ -111,7 +112,15 @@ final class Roles implements AutoCloseable {
         RoleChange.Broker roles = (kind, id) -> assign(new Role(kind, id, byConfiguration));
         this.process =
                 new BrokerTerm.ProcessParts(
-                        node, store, users, counters, vitals, elected, roles, machine);
+                        node,
+                        store,
+                        users,
+                        new UserGate(machine.clock()),
+                        counters,
+                        vitals,
+                        elected,
+                        roles,
+                        machine);
     }
 
     private OtherMembers.Current membersNow() {
@@ -119,6 +128,7 @@ final class Roles implements AutoCloseable {
         return new OtherMembers.Current(
                 now == null ? config.registration().nameServers() : now.nameServers(),
                 settings().duration(ReplicationKeys.LOG_REPAIR_TIMEOUT),
+                !settings().isSet(ReplicationKeys.LOG_REPAIR_TIMEOUT),
                 now == null ? Optional.empty() : now.followedMaster());
     }
 
@@ -156,6 +166,7 @@ final class Roles implements AutoCloseable {
         if (term != null) {
             term.start();
             term.registration().awaitRegistered();
+            process.userGate().await();
         }
         roleThread.start();
         elected.ifPresent(it -> it.keeper().start());
@@ -447,6 +458,9 @@ final class Roles implements AutoCloseable {
             return Health.notReady(
                     "not registered at any name server of " + now.registration().nameServers());
         }
+        if (!process.userGate().isOpen()) {
+            return Health.notReady("this broker waits for the users of its cluster");
+        }
         if (!ha.isMaster()) {
             return Health.ready((state.isStandby() ? "standby: " : "slave: ") + ha.state());
         }
@@ -545,6 +559,7 @@ final class Roles implements AutoCloseable {
             }
             store.get().losses().settle(store.get().offsets().max());
             hasCaughtUp = true;
+            process.userGate().noteCaughtUp();
             isHandingOver = false;
             elected.ifPresent(ElectedMember::noteServed);
             if (store.isIncomplete() || store.isRestored()) {

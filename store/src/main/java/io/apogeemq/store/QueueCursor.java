@@ -71,8 +71,8 @@ public final class QueueCursor {
             int maxMessages, int maxBytes, EntryFilter filter, Use<E> use) throws E {
         long from = offset;
         QueueRead read =
-                queues.read(
-                        new ReadRequest(topic, queueId, from, maxMessages, maxBytes, filter), true);
+                queues.readWithTimeout(
+                        new ReadRequest(topic, queueId, from, maxMessages, maxBytes, filter));
         pauseMillis = 0;
         if (read instanceof Later later) {
             later.throwIfFailed();

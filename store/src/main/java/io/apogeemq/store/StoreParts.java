@@ -230,7 +230,12 @@ final class StoreParts {
                 new LightQueueStore(
                         opened.lightQueues(), commitLog.appends(), pipeline, reader::timeline);
         this.wholeQueues =
-                new WholeQueues(queueReads, opened.queues(), reader, this::pauseForRepair);
+                new WholeQueues(
+                        queueReads,
+                        opened.queues(),
+                        reader,
+                        commitLog.damage(),
+                        this::pauseForRepair);
         this.deletions =
                 new TopicDeletions(
                         commitLog,

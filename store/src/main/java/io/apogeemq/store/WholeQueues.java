@@ -3,6 +3,8 @@ package io.apogeemq.store;
 import static io.apogeemq.store.MessageStore.NONE;
 import static io.apogeemq.store.read.ArchivedQueues.NOTHING;
 
+import io.apogeemq.common.topic.TopicName;
+import io.apogeemq.store.commitlog.DamageReports;
 import io.apogeemq.store.file.MappedSlice;
 import io.apogeemq.store.query.KeyQuery;
 import io.apogeemq.store.queue.ConsumeQueue;
@@ -39,11 +41,18 @@ public final class WholeQueues {
     private final QueueReads log;
     private final ConsumeQueueTable queues;
     private final MessageReader reader;
+    private final DamageReports damage;
     private final Runnable pause;
     private volatile ArchivedQueues archive; // null if there is none
 
     /** @param pause waits a moment for a repair */
-    WholeQueues(QueueReads log, ConsumeQueueTable queues, MessageReader reader, Runnable pause) {
+    WholeQueues(
+            QueueReads log,
+            ConsumeQueueTable queues,
+            MessageReader reader,
+            DamageReports damage,
+            Runnable pause) {
+        this.damage = damage;
         this.reader = reader;
         this.pause = pause;
         this.log = log;
@@ -68,18 +77,62 @@ public final class WholeQueues {
     }
 
     /**
-     * Hot. Waits for neither a repair nor the archive.
+     * Hot. Waits for neither a repair nor the archive. A damaged message that a silent member may have comes later, and is not lost.
      *
      * @param mayBlock whether this thread may wait for the disk
      */
     public QueueRead read(ReadRequest request, boolean mayBlock) {
+        return read(request, mayBlock, true);
+    }
+
+    /** The same for the broker's own readers, which wait for a silent member only until the timeout. */
+    QueueRead readWithTimeout(ReadRequest request) {
+        return read(request, true, false);
+    }
+
+    private QueueRead read(ReadRequest request, boolean mayBlock, boolean awaitsMembers) {
         QueueRead ofLog = log.find(request.topic(), request.queueId()).read(request, mayBlock);
         QueueRead read =
                 hasArchived(request.topic(), request.queueId())
                         ? withArchive(request, ofLog)
                         : ofLog;
+        if (awaitsMembers && (read instanceof QueueRead.Lost || read instanceof Later)) {
+            long awaited = awaitedBy(request, ofLog);
+            if (awaited != DamageReports.NONE) {
+                damage.held(
+                        new DamageReports.Passed(
+                                request.topic(),
+                                request.queueId(),
+                                request.queueOffset(),
+                                awaited));
+                return read instanceof Later ? read : Later.afterRepairOf(awaited);
+            }
+        }
         reader.reportIfLost(request, read);
         return read;
+    }
+
+    /** Where the damage is that has ended a read of the log, if its consumers wait for a member. */
+    private long awaitedBy(ReadRequest request, QueueRead ofLog) {
+        String topic = request.topic();
+        if (damage.firstAwaited(0, Long.MAX_VALUE) == DamageReports.NONE
+                || TopicName.isSystem(topic)) {
+            return DamageReports.NONE;
+        }
+        if (ofLog instanceof Later later) {
+            return damage.firstAwaited(later.physicalOffset(), later.physicalOffset());
+        }
+        if (!(ofLog instanceof QueueRead.Lost lost)) {
+            return DamageReports.NONE;
+        }
+        if (lost.physicalOffset() >= 0) {
+            return damage.firstAwaited(lost.physicalOffset(), lost.physicalOffset());
+        }
+        // The dispatch has skipped the record, which lies between those of its neighbours.
+        long after = entryTarget(topic, request.queueId(), lost.nextOffset());
+        return damage.firstAwaited(
+                entryTarget(topic, request.queueId(), request.queueOffset() - 1) + 1,
+                after == NONE ? Long.MAX_VALUE : after);
     }
 
     /** The same for a reader that only wants the next messages, whatever is lost before them. */

@@ -23,6 +23,7 @@ import static io.apogeemq.remoting.code.RequestCode.GET_ACCESS_STATE;
 import static io.apogeemq.remoting.code.RequestCode.GET_ADMINISTRATORS;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_ACL_CONFIG;
 import static io.apogeemq.remoting.code.RequestCode.GET_BROKER_CLUSTER_ACL_INFO;
+import static io.apogeemq.remoting.code.RequestCode.GET_NEWER_USERS;
 import static io.apogeemq.remoting.code.RequestCode.GET_OLD_PASSWORD_CLIENTS;
 import static io.apogeemq.remoting.code.RequestCode.GET_TOLERATED_CLIENTS;
 import static io.apogeemq.remoting.code.RequestCode.IMPORT_USER;
@@ -44,6 +45,7 @@ import io.apogeemq.remoting.server.AccessRequests;
 import io.apogeemq.remoting.server.Reply;
 import io.apogeemq.remoting.server.RequestProcessor;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -52,7 +54,9 @@ import java.util.function.Supplier;
 
 /** Users and their rules: gives them to the guard of requests, and serves their administration. */
 public final class AccessFeature {
-    private static final Lasting<UserDirectory> USERS = new Lasting<>();
+    private record Users(UserDirectory directory, UserTable table) {}
+
+    private static final Lasting<Users> USERS = new Lasting<>();
 
     /** The next role begins with these users, also if it has opened the store again. */
     private static final Lasting<AtomicReference<UserDirectory>> LATEST = Lasting.withPorts();
@@ -73,21 +77,28 @@ public final class AccessFeature {
             FeatureHost host,
             StateFeature state,
             UserSources outside,
+            UserGate gate,
             String bindAddress,
             Supplier<Optional<String>> master,
             BooleanSupplier isSeeded) {
         AtomicReference<UserDirectory> latest = LATEST.in(host, AtomicReference::new);
-        directory = USERS.in(host, () -> open(state, outside, Optional.ofNullable(latest.get())));
+        Users opened =
+                USERS.in(host, () -> open(state, outside, Optional.ofNullable(latest.get())));
+        directory = opened.directory();
         config = host.guard().config();
         state.holdings()
                 .in(UserTable.NAME)
                 .nothing("rules outlast the names in them, and copyUser copies them");
         latest.set(directory);
-        host.guard().useRules(() -> isSeeded.getAsBoolean() ? directory.rules() : AccessRules.NONE);
+        gate.noteStore(directory.view().table().isEmpty() && host.store().offsets().max() == 0);
+        host.guard().useRules(() -> isSeeded.getAsBoolean() ? rulesBehind(gate) : AccessRules.NONE);
 
         cluster = host.identity().clusterName();
         administrators = new Administrators(outside, host.clock());
-        var changes = new UserChanges(directory, outside, administrators, state);
+        var changes =
+                new UserChanges(
+                        directory, outside, administrators, state, opened.table(), host.clock());
+        var newer = new NewerUsers(host, directory, outside, gate);
         var users = new UserAdmin(directory, outside, changes, new PasswordRule(host.live()));
         var acls = new AclAdmin(directory, changes);
         var accounts = new AccountAdmin(directory, outside.files(), host.identity(), host.clock());
@@ -128,6 +139,7 @@ public final class AccessFeature {
                 looking,
                 ADMIN,
                 ANY_ROLE);
+        host.serve(GET_NEWER_USERS, newer::serve, Permission.SERVER, ADMIN, ANY_ROLE);
         host.serve(EXPORT_USER, users::export, SUPER_USER, ADMIN, ANY_ROLE);
         host.serve(IMPORT_USER, users::importUser, SUPER_USER, ADMIN, MASTER);
         host.serve(AUTH_GET_ACL, acls::get, looking, ADMIN, ANY_ROLE);
@@ -148,16 +160,34 @@ public final class AccessFeature {
         if (host.isMaster() && outside.keys().canSeal()) {
             host.every(SEALING_INTERVAL, "password-keys", changes::sealAgain, host.admin());
         }
+        BooleanSupplier hasSuperUsers = () -> true;
         if ((host.isMaster() || host.isStandby())
                 && config.isEnabled()
                 && config.innerCredentials().isPresent()) {
-            new AdministratorExchange(host, directory, administrators, changes, isSeeded);
+            hasSuperUsers =
+                    new AdministratorExchange(
+                                    host, directory, administrators, changes, isSeeded, gate)
+                            ::hasHeard;
+        }
+        if (config.isEnabled()) {
+            var around =
+                    new UserCatchUp.Surroundings(
+                            isSeeded, master, state.journal()::hasTablesOfMaster, hasSuperUsers);
+            new UserCatchUp(host, gate, newer, changes, around);
+        } else {
+            gate.open();
         }
         if (outside.files().mainPath().isPresent()) {
             host.store().failingTasks().watch("acl-files", outside.files()::problem);
             host.guard().reportRulesProblem(outside.files()::problem);
             host.every(POLL_INTERVAL, "acl-polling", () -> reload(outside.files()), host.admin());
         }
+    }
+
+    /** Hot. Servers of RocketMQ 4 are known by their white addresses. */
+    private AccessRules rulesBehind(UserGate gate) {
+        AccessRules rules = directory.rules();
+        return gate.isOpen() ? rules : AccessRules.of(List.of(), rules.whiteAddresses());
     }
 
     /** Whether a user was ever stored or deleted. */
@@ -198,12 +228,12 @@ public final class AccessFeature {
         reply.succeedWith(new AdministratorVersions(!config.isEnabled(), entries));
     }
 
-    private static UserDirectory open(
+    private static Users open(
             StateFeature state, UserSources outside, Optional<UserDirectory> ofLastRole) {
         var directory = new UserDirectory(outside);
         UserTable.Content earlier = ofLastRole.orElse(directory).view().table();
-        state.journal().open(new UserTable(outside.keys(), directory::tableChanged).after(earlier));
-        return directory;
+        var table = new UserTable(outside.keys(), directory::tableChanged).after(earlier);
+        return new Users(directory, state.journal().open(table));
     }
 
     private void reload(AclFiles files) {

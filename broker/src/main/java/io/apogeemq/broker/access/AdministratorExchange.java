@@ -45,11 +45,14 @@ final class AdministratorExchange {
     private final Administrators administrators;
     private final UserChanges changes;
     private final BooleanSupplier isSeeded;
+    private final UserGate gate;
     private final KeyRing keys;
     private final Caller client;
     private final Map<String, Long> dueNanos = new ConcurrentHashMap<>(); // by server
     private final Set<String> refusing = ConcurrentHashMap.newKeySet();
     private final Set<String> informed = ConcurrentHashMap.newKeySet(); // have the report
+    private final Set<String> answered = ConcurrentHashMap.newKeySet();
+    private boolean lackedUsers; // guarded by this
     private long listenedNanos; // guarded by this
     private UserTable.Content table; // guarded by this; null before the first turn
     private boolean wasLogOnly; // guarded by this
@@ -61,7 +64,9 @@ final class AdministratorExchange {
             UserDirectory directory,
             Administrators administrators,
             UserChanges changes,
-            BooleanSupplier isSeeded) {
+            BooleanSupplier isSeeded,
+            UserGate gate) {
+        this.gate = gate;
         this.host = host;
         this.directory = directory;
         this.administrators = administrators;
@@ -94,14 +99,17 @@ final class AdministratorExchange {
         }
         UserTable.Content now = directory.view().table();
         boolean isLogOnly = host.live().isAccessLogOnly();
-        if (now != table || isLogOnly != wasLogOnly) {
+        boolean lacksUsers = gate.lacksUsers();
+        if (now != table || isLogOnly != wasLogOnly || lacksUsers != lackedUsers) {
             // While a master only logs, anybody can store a super user in it.
             List<Administrator> trusted =
                     administrators.in(now).stream()
+                            .filter(any -> !lacksUsers) // it only listens
                             .filter(it -> !isLogOnly || it.version() == Administrator.FROM_SETTINGS)
                             .toList();
             table = now;
             wasLogOnly = isLogOnly;
+            lackedUsers = lacksUsers;
             if (!trusted.equals(reported)) { // normal users are no news
                 reported = trusted;
                 report =
@@ -166,6 +174,14 @@ final class AdministratorExchange {
                         response.remark());
             }
         }
+        answered.add(server);
+    }
+
+    /** Whether it has heard enough for its gate: one name server, or all if its store is empty. */
+    boolean hasHeard() {
+        return gate.lacksUsers()
+                ? answered.containsAll(host.nameServers())
+                : host.nameServers().stream().anyMatch(answered::contains);
     }
 
     private void askIn(Duration delay, String server) {

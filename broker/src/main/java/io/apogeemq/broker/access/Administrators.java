@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Keeps the super users of this replica set in step with those of its cluster. It gives each change a version,
- * and finds the changes that this set has missed. Rules and the accounts of ACL files are not shared.
+ * and finds the changes that this set has missed. {@link UserCatchUp} finds those of other users, and of rules.
  *
  * <p>Threads: safe for any thread but io threads.
  */
@@ -122,6 +122,15 @@ final class Administrators {
         return Math.max(
                 Math.max(own, highestHeard.get()) + 1,
                 Math.max(clock.millis(), Administrator.FIRST_DATED));
+    }
+
+    /** The version for a change of any user. */
+    long versionAfter(UserVersion old) {
+        return Math.max(Math.max(old.highest(), highestHeard.get()) + 1, clock.millis());
+    }
+
+    void hearVersion(long version) {
+        highestHeard.accumulateAndGet(version, Math::max);
     }
 
     /** Notes what a name server or controller knows. */

@@ -7,14 +7,18 @@ import io.apogeemq.broker.state.StateJournal;
 import io.apogeemq.common.access.Rule;
 import io.apogeemq.common.access.Secret;
 import io.apogeemq.common.access.User;
+import io.apogeemq.common.concurrent.Clock;
 import io.apogeemq.remoting.access.Administrator;
+import io.apogeemq.remoting.access.KeyRing;
 import io.apogeemq.remoting.code.RequestRefused;
 import io.apogeemq.remoting.code.ResponseCode;
 import io.apogeemq.remoting.json.WireJson;
 import io.apogeemq.remoting.server.Reply;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -56,12 +60,19 @@ final class UserChanges {
     private final Administrators administrators;
     private final StateJournal journal;
     private final Confirmations confirmations;
+    private final UserTable table;
+    private final Clock clock;
+    private volatile OptionalLong changedNanos = OptionalLong.empty();
 
     UserChanges(
             UserDirectory directory,
             UserSources outside,
             Administrators administrators,
-            StateFeature state) {
+            StateFeature state,
+            UserTable table,
+            Clock clock) {
+        this.table = table;
+        this.clock = clock;
         this.directory = directory;
         this.outside = outside;
         this.administrators = administrators;
@@ -90,13 +101,72 @@ final class UserChanges {
                     List<StateEntry> entries = adoptions(view);
                     change.entries.stream()
                             .filter(entry -> !view.table().has(entry))
-                            .map(entry -> administrators.versioned(view.table(), entry))
+                            .map(
+                                    entry ->
+                                            UserTable.dated(
+                                                    administrators.versioned(view.table(), entry),
+                                                    versionFor(view, entry)))
                             .forEach(entries::addAll);
+                    changedNanos = OptionalLong.of(clock.nanoTime());
                     return entries;
                 });
         Optional<String> own = Optional.of(warning.get()).filter(it -> !it.isEmpty());
         Confirmations.answer(
                 confirmations.confirm().thenApply(it -> it.or(() -> own)), reply, new byte[0]);
+    }
+
+    /** Raises the version of what an entry changes. */
+    private UserVersion versionFor(UserDirectory.View view, StateEntry entry) {
+        String name = entry.key();
+        UserVersion old = view.table().versionOf(name);
+        long next = administrators.versionAfter(old);
+        Optional<User> before = view.rules().user(name);
+        if (before.isEmpty() || UserTable.isDeletion(entry)) {
+            return new UserVersion(name, next, next);
+        }
+        StoredUser stored = StoredUser.read(WireJson.object(entry.value()));
+        User after =
+                stored.toUser(
+                        outside.keys()
+                                .open(name, stored.sealed())
+                                .map(KeyRing.Opened::secrets)
+                                .orElse(List.of()));
+        return new UserVersion(
+                name,
+                Administrator.of(after, 0).isLike(Administrator.of(before.get(), 0))
+                        ? old.account()
+                        : next,
+                after.rules().equals(before.get().rules()) ? old.rules() : next);
+    }
+
+    boolean hasChangedWithin(Duration time) {
+        return changedNanos.stream().anyMatch(it -> clock.nanoTime() - it < time.toNanos());
+    }
+
+    /** Notes the highest version of another replica set, whose clock may be ahead. */
+    void hearVersion(long version) {
+        administrators.hearVersion(version);
+    }
+
+    /** Makes the changes that only another replica set has got. They count even if the log takes nothing, as on a slave or a full disk. */
+    void takeOver(String set, Function<UserTable.Content, List<StateEntry>> missed) {
+        journal.read(
+                () -> {
+                    List<StateEntry> entries = missed.apply(directory.view().table());
+                    if (entries.isEmpty()) {
+                        return false;
+                    }
+                    try {
+                        journal.change(() -> entries);
+                    } catch (RequestRefused e) {
+                        journal.changeLocally(table, () -> table.apply(entries, 0));
+                    }
+                    log.info(
+                            "took over the newer users of another replica set set={} users={}",
+                            set,
+                            entries.stream().map(StateEntry::key).distinct().count());
+                    return true;
+                });
     }
 
     /**

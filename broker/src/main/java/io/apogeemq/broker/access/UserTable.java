@@ -15,6 +15,7 @@ import io.apogeemq.remoting.json.WireJson;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The users that administrators have created; stored in {@code config/users.json}. An entry of the journal has the name and
@@ -39,6 +41,10 @@ final class UserTable extends StateTable {
     private static final String DELETED = "deleted";
     private static final String VERSION = "version";
     private static final String VERSIONS = "versions";
+    private static final String CHANGES = "changes";
+
+    /** Beyond this many names, the version of the oldest deletion is forgotten. */
+    private static final int MAX_CHANGES = 3 * UserChanges.MAX_USERS;
 
     /**
      * @param user has no secret if no key fits
@@ -60,16 +66,23 @@ final class UserTable extends StateTable {
      * @param watched the rows that periodic work looks for: super users, and passwords that are locked or need sealing
      * @param bytes of all rows
      * @param versions of present and former super users, see {@link Administrator}
+     * @param changes of all users, also of deleted ones
      */
     record Content(
             NameMap<Row> rows,
             NameMap<Row> watched,
             long bytes,
             SortedSet<String> tombstones,
-            SortedMap<String, Long> versions) {
+            SortedMap<String, Long> versions,
+            NameMap<UserVersion> changes) {
         static Content empty() {
             return new Content(
-                    NameMap.empty(), NameMap.empty(), 0, new TreeSet<>(), new TreeMap<>());
+                    NameMap.empty(),
+                    NameMap.empty(),
+                    0,
+                    new TreeSet<>(),
+                    new TreeMap<>(),
+                    NameMap.empty());
         }
 
         private Content with(String name, Optional<Row> row) {
@@ -78,7 +91,39 @@ final class UserTable extends StateTable {
                     watched.with(name, row.filter(Row::isWatched)),
                     bytes + row.map(Row::bytes).orElse(0) - row(name).map(Row::bytes).orElse(0),
                     tombstones,
-                    versions);
+                    versions,
+                    changes);
+        }
+
+        private Content with(UserVersion version) {
+            NameMap<UserVersion> next = changes.with(version.name(), Optional.of(version));
+            if (next.size() > MAX_CHANGES) {
+                String oldest =
+                        next.values()
+                                .filter(it -> row(it.name()).isEmpty())
+                                .min(Comparator.comparingLong(UserVersion::highest))
+                                .orElse(version)
+                                .name();
+                next = next.with(oldest, Optional.empty());
+            }
+            return new Content(rows, watched, bytes, tombstones, versions, next);
+        }
+
+        /** The users that the table has, or is known to have had. */
+        SortedSet<String> names() {
+            SortedSet<String> names = new TreeSet<>(tombstones);
+            rows.values().forEach(it -> names.add(it.user().name()));
+            changes.values().forEach(it -> names.add(it.name()));
+            return names;
+        }
+
+        /** A change of a super user may also have come by way of a name server. */
+        UserVersion versionOf(String name) {
+            UserVersion own = changes.find(name).orElse(UserVersion.none(name));
+            long shared = versions.getOrDefault(name, 0L);
+            return shared < Administrator.FIRST_DATED
+                    ? own
+                    : new UserVersion(name, Math.max(shared, own.account()), own.rules());
         }
 
         boolean isEmpty() {
@@ -133,20 +178,39 @@ final class UserTable extends StateTable {
     }
 
     static StateEntry entry(StoredUser user, long version) {
+        return entry(user, version, UnaryOperator.identity());
+    }
+
+    private static StateEntry entry(StoredUser user, long version, UnaryOperator<JsonOut> more) {
         return new StateEntry(
                 NAME,
                 user.name(),
                 WireJson.bytes(
                         out ->
-                                user.writeMembers(out.beginObject())
+                                more.apply(user.writeMembers(out.beginObject()))
                                         .member(VERSION, version)
                                         .endObject()));
     }
 
     /** Older slaves know a tombstone by its exact bytes, so its version goes before it, in a row that admits nobody. */
     static List<StateEntry> deletion(String name, long version) {
-        var nobody = new StoredUser(name, List.of(), UserType.NORMAL, false, List.of());
-        return List.of(entry(nobody, version), tombstone(name));
+        return List.of(entry(nobody(name), version), tombstone(name));
+    }
+
+    private static StoredUser nobody(String name) {
+        return new StoredUser(name, List.of(), UserType.NORMAL, false, List.of());
+    }
+
+    /** The entries of one change of one user, with its version. Older slaves ignore that. */
+    static List<StateEntry> dated(List<StateEntry> change, UserVersion version) {
+        List<StateEntry> entries = new ArrayList<>(change);
+        if (isDeletion(entries.get(0))) {
+            entries.add(0, entry(nobody(version.name())));
+        }
+        JsonObject first = WireJson.object(entries.get(0).value());
+        entries.set(
+                0, entry(StoredUser.read(first), first.longOr(VERSION, 0), version::writeNumbers));
+        return entries;
     }
 
     static StateEntry removal(String name) {
@@ -172,7 +236,8 @@ final class UserTable extends StateTable {
                         content.watched,
                         content.bytes,
                         new TreeSet<>(content.tombstones),
-                        new TreeMap<>(content.versions));
+                        new TreeMap<>(content.versions),
+                        content.changes);
         for (StateEntry entry : entries) {
             Row old = next.row(entry.key()).orElse(null);
             Row row =
@@ -187,6 +252,11 @@ final class UserTable extends StateTable {
                 next.tombstones.add(entry.key());
             }
             noteVersion(next, entry, old);
+            UserVersion version =
+                    row == null
+                            ? UserVersion.none(entry.key())
+                            : UserVersion.read(WireJson.object(entry.value()));
+            next = version.highest() > 0 ? next.with(version) : next;
         }
         publish(next, entries.stream().map(StateEntry::key).toList());
     }
@@ -221,6 +291,9 @@ final class UserTable extends StateTable {
                 now.versions.forEach(out::member);
                 out.endObject();
             }
+            if (now.changes.size() > 0) {
+                out.objects(CHANGES, now.changes.values().toList());
+            }
         };
     }
 
@@ -231,6 +304,9 @@ final class UserTable extends StateTable {
         for (StoredUser user : snapshot.arrayOrEmpty("users").toObjects(StoredUser::read)) {
             Optional<Row> same = earlier.row(user.name()).filter(it -> it.stored().equals(user));
             read = read.with(user.name(), same.or(() -> Optional.of(rowOf(user))));
+        }
+        for (UserVersion version : snapshot.arrayOrEmpty(CHANGES).toObjects(UserVersion::read)) {
+            read = read.with(version);
         }
         read.versions.putAll(
                 snapshot.objectOrEmpty(VERSIONS).toMap(JsonValue::asString, JsonValue::asLong));
@@ -252,10 +328,15 @@ final class UserTable extends StateTable {
                         entries.addAll(deletion(name, version));
                     }
                 });
+        content.changes
+                .values()
+                .filter(it -> content.row(it.name()).isEmpty())
+                .forEach(it -> entries.addAll(dated(List.of(removal(it.name())), it)));
         content.tombstones.forEach(name -> entries.add(tombstone(name)));
         for (StoredUser user : content.rows.values().map(Row::stored).toList()) {
             Long version = content.versions.get(user.name());
-            entries.add(version == null ? entry(user) : entry(user, version));
+            StateEntry entry = version == null ? entry(user) : entry(user, version);
+            entries.addAll(dated(List.of(entry), content.versionOf(user.name())));
         }
         return entries;
     }

@@ -62,7 +62,7 @@ public final class ReplicationKeys {
                     .range(0, 86_400_000)
                     .reloadable()
                     .means(
-                            "how long readers and the start wait at a damaged record for a member that does not answer")
+                            "how long the start, timers, transactions and tables wait at a damaged record for a member that does not answer; consumers wait until it is back, unless you set this key")
                     .build();
     public static final ConfigKey ENABLE_CONTROLLER_MODE =
             ConfigKey.bool("enableControllerMode")

@@ -34,6 +34,7 @@ final class MembersFile {
     private final Map<String, Long> seenNanos = new TreeMap<>();
     private Set<String> saved; // null until the file is read
     private volatile List<String> last = List.of(); // written under this
+    private volatile List<String> kept = List.of();
     private boolean hasWarned; // since the last write
 
     MembersFile(AtomicFile file, Clock clock) {
@@ -48,7 +49,12 @@ final class MembersFile {
         }
         long now = clock.nanoTime();
         seen.forEach(it -> seenNanos.put(it, now));
-        seenNanos.values().removeIf(it -> now - it > FORGOTTEN_AFTER.toNanos());
+        seenNanos
+                .entrySet()
+                .removeIf(
+                        it ->
+                                now - it.getValue() > FORGOTTEN_AFTER.toNanos()
+                                        && !kept.contains(it.getKey()));
         List<String> all =
                 seenNanos.keySet().stream()
                         .sorted(Comparator.comparingLong(it -> now - seenNanos.get(it)))
@@ -72,6 +78,11 @@ final class MembersFile {
             hasWarned = true;
         }
         return all;
+    }
+
+    /** Forgets none of these for its age. */
+    void keep(List<String> members) {
+        kept = members;
     }
 
     /** All members, each with the time since it was seen. */

@@ -59,9 +59,14 @@ public final class OtherMembers implements LogCopies {
     /**
      * What can change while the broker runs.
      *
+     * @param holdsConsumers see {@link LogCopies#holdsConsumers}
      * @param master the one that a slave follows
      */
-    public record Current(List<String> nameServers, Duration patience, Optional<String> master) {}
+    public record Current(
+            List<String> nameServers,
+            Duration patience,
+            boolean holdsConsumers,
+            Optional<String> master) {}
 
     private final Config config;
     private final Machine machine;
@@ -92,7 +97,8 @@ public final class OtherMembers implements LogCopies {
                         machine.clock());
         this.isReplicated = isReplicated;
         this.confirmedOffset = confirmedOffset;
-        this.current = () -> new Current(config.nameServers(), Duration.ZERO, Optional.empty());
+        this.current =
+                () -> new Current(config.nameServers(), Duration.ZERO, false, Optional.empty());
     }
 
     public void use(Supplier<Current> settings) {
@@ -119,6 +125,12 @@ public final class OtherMembers implements LogCopies {
     public void metAtOtherSite(String address) {
         hasMetOne = true;
         ofOtherSite.with(List.of(address));
+    }
+
+    /** These members are not forgotten, however long they stay away. */
+    void keep(List<String> awaited) {
+        ofThisSite.keep(awaited);
+        ofOtherSite.keep(awaited);
     }
 
     /** The other site meets only the master of this one, and learns of these from it. */
@@ -196,6 +208,11 @@ public final class OtherMembers implements LogCopies {
     @Override
     public Duration patience() {
         return current.get().patience();
+    }
+
+    @Override
+    public boolean holdsConsumers() {
+        return current.get().holdsConsumers();
     }
 
     @Override

@@ -57,6 +57,10 @@ public final class RepairFeature {
         host.serve(READ_LOG, lender::readLog, Permission.SERVER, REPLICATION, ANY_ROLE);
         host.onStart(repairs::tryAgain);
         host.every(LOOKUP_INTERVAL, "members", () -> members.lookUp(host.client()), host.admin());
+        host.every(
+                LOOKUP_INTERVAL,
+                "awaited-members",
+                () -> members.keep(repairs.reports().awaitedMembers()));
         stats.addStatusRows(this::statusRows);
     }
 
@@ -78,7 +82,7 @@ public final class RepairFeature {
                 } else {
                     members.met(header.brokerAddr());
                 }
-                if (isNew) {
+                if (isNew || repairs.reports().awaitedMembers().contains(header.brokerAddr())) {
                     repairs.askNewCopy();
                 }
                 repairs.expectCopies();
@@ -124,18 +128,30 @@ public final class RepairFeature {
                     listed(lost, it -> it.from() + "-" + it.to() + " (" + it.why() + ")"));
         }
         if (!passed.isEmpty()) {
-            rows.put(StatusKeys.SKIPPED_MESSAGES, listed(passed, this::describe));
+            rows.put(StatusKeys.SKIPPED_MESSAGES, listed(passed, it -> describe(it, true)));
+        }
+        List<DamageReports.Passed> held = repairs.reports().held();
+        if (!held.isEmpty()) {
+            rows.put(StatusKeys.AWAITED_MESSAGES, listed(held, it -> describe(it, false)));
+            rows.put(
+                    StatusKeys.AWAITED_MEMBERS,
+                    listed(repairs.reports().awaitedMembers(), it -> it));
         }
         return rows;
     }
 
-    private String describe(DamageReports.Passed message) {
+    /** With the groups that are past the message, or with those that are not. */
+    private String describe(DamageReports.Passed message, boolean arePast) {
         List<String> groups =
                 offsets.groupsOf(message.topic()).stream()
                         .filter(
                                 it ->
-                                        offsets.committed(it, message.topic(), message.queueId())
-                                                > message.queueOffset())
+                                        arePast
+                                                == (offsets.committed(
+                                                                it,
+                                                                message.topic(),
+                                                                message.queueId())
+                                                        > message.queueOffset()))
                         .toList();
         return message.topic()
                 + "/"

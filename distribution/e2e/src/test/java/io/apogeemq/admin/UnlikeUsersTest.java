@@ -34,12 +34,18 @@ class UnlikeUsersTest {
     void plansAndDoctorNameTheUsersUntilTheyAreCopied() {
         try (var cluster = ConsoleCluster.guarded(home)) {
             cluster.createTopic("orders", 1);
-            cluster.createUser(
-                    "shop",
-                    Rule.allow(Resource.parse("Topic:orders"), Action.PUB),
-                    Rule.allow(Resource.parse("Group:shop"), Action.SUB));
+
             String old = cluster.admin().cluster().master("broker-a").address();
             String fresh = cluster.startBroker("broker-b");
+            done(cluster, "createUser -u shop -p password-of-the-shop -b " + old);
+            cluster.admin()
+                    .users()
+                    .putRules(
+                            old,
+                            "shop",
+                            List.of(
+                                    Rule.allow(Resource.parse("Topic:orders"), Action.PUB),
+                                    Rule.allow(Resource.parse("Group:shop"), Action.SUB)));
             String between = " -f " + old + " -t " + fresh;
 
             for (String plan : PLANS) {

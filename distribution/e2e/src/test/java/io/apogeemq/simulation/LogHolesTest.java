@@ -102,14 +102,16 @@ class LogHolesTest {
                     }
 
                     master.start();
-                    cluster.pass(160); // longer than its start and its readers wait for others
+                    cluster.pass(160); // longer than its start waits for others
 
                     List<String> intact = new ArrayList<>(sent);
                     intact.remove(10);
-                    assertEquals(intact, cluster.queue(master));
+                    assertEquals(
+                            isSlaveEmptied ? intact : sent.subList(0, 10), cluster.queue(master));
                     if (!isSlaveEmptied) {
                         slave.start();
                         cluster.pass(40);
+                        assertEquals(sent, cluster.queue(master));
                     }
                     cluster.send(master, 1);
                     cluster.awaitMessages(master, isSlaveEmptied ? 20 : 21);

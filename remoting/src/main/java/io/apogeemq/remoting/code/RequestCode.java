@@ -739,6 +739,9 @@ public final class RequestCode {
     /** Who still signs with the previous password of a user. */
     public static final int GET_OLD_PASSWORD_CLIENTS = 30_115;
 
+    /** Broker to broker: the users, rules and deletions of which the asker has an older version. */
+    public static final int GET_NEWER_USERS = 30_116;
+
     /**
      * Admin tool to master: start or stop a copy job, or report the progress.
      *

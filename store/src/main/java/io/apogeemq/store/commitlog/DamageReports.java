@@ -21,6 +21,8 @@ import java.util.function.BooleanSupplier;
  *                 └──────▶ lost: readers go on after it, and the repair is tried again now and then
  * </pre>
  *
+ * <p>A range is also <em>awaited</em> while a member that may have it does not answer. Consumers stay before it then, even if it is lost.
+ *
  * <p>Threads: any reports, without waiting; the thread {@code repair} settles the reports.
  */
 public final class DamageReports {
@@ -35,18 +37,24 @@ public final class DamageReports {
     /** A range of the log that could not be repaired. */
     public record Lost(long from, long to, String why) {}
 
-    /** A damaged message that a reader has gone past. */
+    /** A damaged message that a reader has gone past, or waits at. */
     public record Passed(String topic, int queueId, long queueOffset, long physicalOffset) {}
+
+    /** A damaged range, and the silent members that may have it. */
+    public record Awaited(long from, long to, List<String> members) {}
 
     private final Clock clock;
     private final ConcurrentNavigableMap<Long, Long> pending =
             new ConcurrentSkipListMap<>(); // since when
     private final ConcurrentNavigableMap<Long, Lost> lost = new ConcurrentSkipListMap<>();
+    private final ConcurrentNavigableMap<Long, Awaited> awaited = new ConcurrentSkipListMap<>();
+    private final Set<Passed> held = ConcurrentHashMap.newKeySet();
     private final Set<Long> withinRecords = ConcurrentHashMap.newKeySet();
     private final Set<Passed> passed = ConcurrentHashMap.newKeySet();
     private final Set<Long> sightings = ConcurrentHashMap.newKeySet();
     private final AtomicLong repairs = new AtomicLong();
     private volatile BooleanSupplier hasCopies = () -> false;
+    private volatile BooleanSupplier holdsConsumers = () -> false;
     private volatile Runnable onReport = () -> {};
 
     DamageReports(Clock clock) {
@@ -57,6 +65,11 @@ public final class DamageReports {
     public void repairedBy(BooleanSupplier copiesMayExist, Runnable wake) {
         onReport = wake;
         hasCopies = copiesMayExist;
+    }
+
+    /** Says whether consumers wait for an awaited range beyond the timeout. */
+    public void holdConsumersIf(BooleanSupplier condition) {
+        holdsConsumers = condition;
     }
 
     // ---- finders
@@ -96,6 +109,26 @@ public final class DamageReports {
     public long firstPending() {
         Map.Entry<Long, Long> first = pending.firstEntry();
         return first == null ? NONE : first.getKey();
+    }
+
+    /** The first offset between these two, both included, at which consumers wait for a member; or {@link #NONE}. */
+    public long firstAwaited(long from, long to) {
+        if (awaited.isEmpty() || from > to || !holdsConsumers.getAsBoolean()) {
+            return NONE;
+        }
+        Map.Entry<Long, Awaited> before = awaited.floorEntry(from);
+        if (before != null && before.getValue().to() > from) {
+            return from;
+        }
+        Long next = awaited.higherKey(from);
+        return next != null && next <= to ? next : NONE;
+    }
+
+    /** Notes a message at which a consumer waits for a member. Only the first ones are kept. */
+    public void held(Passed message) {
+        if (held.size() < MAX_PASSED) {
+            held.add(message);
+        }
     }
 
     /** Grows with each repair, before its report is settled. Hot: one read. */
@@ -163,7 +196,33 @@ public final class DamageReports {
         }
     }
 
+    /** Replaces what is awaited between two offsets. */
+    public void replaceAwaited(long from, long to, List<Awaited> ranges) {
+        ranges.forEach(range -> awaited.put(range.from(), range));
+        awaited.subMap(from, to).values().retainAll(ranges);
+    }
+
+    /** Forgets the ranges that have left the log. */
+    public void forgetAwaitedBelow(long logStart) {
+        awaited.values().removeIf(it -> it.to() <= logStart);
+    }
+
     // ---- for operators
+
+    /** The silent members for which consumers wait. */
+    public List<String> awaitedMembers() {
+        return awaited.values().stream()
+                .filter(any -> holdsConsumers.getAsBoolean())
+                .flatMap(it -> it.members().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** The messages at which consumers were {@link #held}, and would still be. */
+    public List<Passed> held() {
+        held.removeIf(it -> firstAwaited(it.physicalOffset(), it.physicalOffset()) == NONE);
+        return held.stream().sorted(Comparator.comparingLong(Passed::physicalOffset)).toList();
+    }
 
     /** The offsets that were {@link #sighted}, in the order of the log. */
     public List<Long> sightings() {

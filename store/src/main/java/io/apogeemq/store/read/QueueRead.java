@@ -100,7 +100,7 @@ public sealed interface QueueRead
             return new Later(Cause.FETCH, fetched, DamageReports.NONE);
         }
 
-        static Later afterRepairOf(long physicalOffset) {
+        public static Later afterRepairOf(long physicalOffset) {
             return new Later(Cause.REPAIR, DONE, physicalOffset);
         }
 

@@ -41,6 +41,11 @@ public interface LogCopies {
     /** How long to wait for a copy that does not answer. */
     Duration patience();
 
+    /** Whether consumers wait for such a copy even longer, until it answers. Never waits. */
+    default boolean holdsConsumers() {
+        return false;
+    }
+
     /** May wait for the network. */
     Session open();
 }

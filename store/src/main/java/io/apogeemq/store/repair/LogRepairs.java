@@ -92,6 +92,7 @@ public final class LogRepairs implements AutoCloseable {
     public void open() {
         mendedAtStart = repairer.opened();
         reports.repairedBy(repairer.copies()::mayExist, this::wake);
+        reports.holdConsumersIf(repairer.copies()::holdsConsumers);
         if (reports.isRepairable()) {
             expectCopies();
         }
@@ -139,6 +140,7 @@ public final class LogRepairs implements AutoCloseable {
 
     private void stopTakingReports() {
         reports.repairedBy(() -> false, () -> {});
+        reports.holdConsumersIf(() -> false);
         reports.pending().keySet().forEach(reports::settle);
     }
 
@@ -233,7 +235,7 @@ public final class LogRepairs implements AutoCloseable {
         }
     }
 
-    /** Asks a member that was not known before for what was given up, before more readers pass it. */
+    /** Asks a member that is new or back for what was given up, before more readers pass it. */
     public void askNewCopy() {
         hasNewCopy.set(true);
         if (reports.firstPending() != DamageReports.NONE || !reports.lost().isEmpty()) {
@@ -348,7 +350,8 @@ public final class LogRepairs implements AutoCloseable {
                             List.of(),
                             List.of(span),
                             "this store fails: " + e.getMessage(),
-                            false));
+                            false,
+                            List.of()));
         }
     }
 
@@ -369,6 +372,7 @@ public final class LogRepairs implements AutoCloseable {
                 commitLog.openRestoredFiles(offset, offset + 1);
             }
             reports.replaceLost(offset, offset + 1, List.of());
+            reports.replaceAwaited(offset, offset + 1, List.of());
             return new Tried(offset, true);
         }
         LogSpan span = found.get().span();
@@ -393,6 +397,14 @@ public final class LogRepairs implements AutoCloseable {
         List<LogSpan> left = outcome.left();
         String why = outcome.trouble();
         trouble = why.isEmpty() ? trouble : why;
+        reports.forgetAwaitedBelow(commitLog.minOffset());
+        reports.replaceAwaited(
+                span.from(),
+                span.to(),
+                left.stream()
+                        .filter(any -> !outcome.silent().isEmpty())
+                        .map(it -> new DamageReports.Awaited(it.from(), it.to(), outcome.silent()))
+                        .toList());
         boolean mayWait =
                 hasNewPatience
                         || clock.nanoTime() - troubledNanos
@@ -405,7 +417,10 @@ public final class LogRepairs implements AutoCloseable {
         for (LogSpan lost : left) {
             if (reports.behindLost(lost.from()) == lost.from()) {
                 log.error(
-                        "the log is damaged and can't be repaired, readers go on after it from={} to={} why={}",
+                        "the log is damaged and can't be repaired, {} from={} to={} why={}",
+                        reports.firstAwaited(lost.from(), lost.from()) == DamageReports.NONE
+                                ? "readers go on after it"
+                                : "its consumers wait until the member is back or 'mqadmin skipMessage' moves them",
                         lost.from(),
                         lost.to(),
                         reason);

@@ -56,8 +56,14 @@ public final class Repairer {
      * @param left what is still damaged
      * @param trouble why a later attempt may do more; empty if all copies have answered
      * @param isUnproven whether a copy has records for what is left, which may be of another history
+     * @param silent the copies that have not answered
      */
-    record Outcome(List<LogSpan> mended, List<LogSpan> left, String trouble, boolean isUnproven) {}
+    record Outcome(
+            List<LogSpan> mended,
+            List<LogSpan> left,
+            String trouble,
+            boolean isUnproven,
+            List<String> silent) {}
 
     private final StoreFiles files;
     private final StoreLayout layout;
@@ -263,6 +269,7 @@ public final class Repairer {
         private final LogCopies.Session session;
         private final List<LogCopy> answering;
         private final Set<String> names = new HashSet<>();
+        private final List<String> silent = new ArrayList<>();
         private final BooleanSupplier goesOn;
         private String trouble;
 
@@ -298,6 +305,7 @@ public final class Repairer {
                     }
                 } catch (IOException e) {
                     answering.remove(copy);
+                    silent.add(copy.name());
                     trouble = "the repair from '" + copy.name() + "' has failed: " + e.getMessage();
                 }
                 count(written, copy, foundNanos);
@@ -310,7 +318,8 @@ public final class Repairer {
                 }
             }
             List<LogSpan> left = without(damage.span(), mended);
-            return new Outcome(mended, left, left.isEmpty() ? "" : trouble, isUnproven);
+            return new Outcome(
+                    mended, left, left.isEmpty() ? "" : trouble, isUnproven, List.copyOf(silent));
         }
 
         @Override

@@ -44,6 +44,14 @@ final class DamagedStores implements Check {
                             .bytes("bytes", unrepaired)
                             .text("ranges", status.text(StatusKeys.UNREPAIRED_LOG)));
         }
+        String awaited = status.text(StatusKeys.AWAITED_MESSAGES);
+        if (!awaited.isEmpty()) {
+            findings.add(
+                    finding(broker, Severity.WARNING)
+                            .variant("awaited")
+                            .text("messages", awaited)
+                            .text("members", status.text(StatusKeys.AWAITED_MEMBERS)));
+        }
         String skipped = status.text(StatusKeys.SKIPPED_MESSAGES);
         if (!skipped.isEmpty()) {
             findings.add(

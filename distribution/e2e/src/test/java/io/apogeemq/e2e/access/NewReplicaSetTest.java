@@ -140,12 +140,14 @@ class NewReplicaSetTest {
     void aStoreThatHasServedElsewhereKeepsWhatItHas() {
         awaitReady(cluster.startBroker("d", USERS.with("brokerName", "d")));
         succeed("updateTopic -t orders -b " + cluster.address("d"));
-        succeed("createUser -u application -p " + APP.secretKey() + " -b " + cluster.address("a"));
+        succeed("updateSubGroup -g billing -b " + cluster.address("a"));
 
         BrokerServer moved = start("d", USERS);
 
         assertTrue(moved.health().isReady(), moved.health()::reason);
-        assertFalse(takes("d", APP));
+        try (AdminClient admin = AdminClient.connect(cluster.nameServers(), administrator)) {
+            assertEquals(Optional.empty(), admin.groups().config(cluster.address("d"), "billing"));
+        }
     }
 
     /** After a switch, {@code standbyOf} says the opposite of what the sites are. */

@@ -69,10 +69,13 @@ class ServerAuthenticationTest {
         assertEquals(List.of(), admin.cluster().haStatus(cluster.address("master")).replicas());
     }
 
+    /** With its empty store, it admits only those who have its own secret. */
     private String problemOfSlave() {
-        return admin.cluster()
-                .brokerStatus(cluster.address("slave"))
-                .getOrDefault("apogee.failingTask.ha-follow", "none");
+        try (AdminClient server = AdminClient.connect(cluster.nameServers(), NEXT)) {
+            return server.cluster()
+                    .brokerStatus(cluster.address("slave"))
+                    .getOrDefault("apogee.failingTask.ha-follow", "none");
+        }
     }
 
     /** A slave without credentials is also what an earlier release looks like. */

@@ -38,6 +38,8 @@ public final class StatusKeys {
     public static final String REPAIRED_TIMESTAMP = "apogee.repairedTimestamp";
     public static final String SALVAGEABLE_END = "apogee.salvageableEnd";
     public static final String SKIPPED_MESSAGES = "apogee.skippedMessages";
+    public static final String AWAITED_MESSAGES = "apogee.awaitedMessages";
+    public static final String AWAITED_MEMBERS = "apogee.awaitedMembers";
     public static final String UNREPAIRED_LOG = "apogee.unrepairedLog";
     public static final String UNREPAIRED_LOG_BYTES = "apogee.unrepairedLogBytes";
 
